@@ -1,5 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.storage.CheckedText;
+import java.io.StringReader;
+import java.util.Arrays;
+import java.util.Objects;
 import io.millrace.log.LogDirectory;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.DurableFiles;
@@ -40,6 +44,9 @@ import org.slf4j.LoggerFactory;
 final class DataDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
   static final String FILE = "meta.properties";
+
+  /** Stands in for the file, because an operator cannot make its ids again. */
+  static final String COPY = FILE + ".copy";
 
   /**
    * Kafka's files have the same name. Its tools can read ours, which {@code add-controller} needs.
@@ -264,6 +271,7 @@ final class DataDirectories {
     Files.write(probe, new byte[] {1});
     Files.delete(probe);
     if (known != null) {
+      repair(path);
       return known;
     }
     Identity identity =
@@ -272,13 +280,42 @@ final class DataDirectories {
     return identity;
   }
 
+  private static void repair(Path directory) throws IOException {
+    if (needsCopy(directory)) {
+      LOG.warn(
+          "replacing a missing or damaged file with its copy. To change the file by hand, remove its"
+              + " first line, which is a checksum, path={}",
+          directory.resolve(FILE));
+      DurableFiles.replace(directory.resolve(FILE), Files.readAllBytes(directory.resolve(COPY)));
+    }
+  }
+
+  private static boolean needsCopy(Path directory) throws IOException {
+    if (!isIntact(directory.resolve(COPY))) {
+      return false;
+    }
+    try {
+      read(directory.resolve(FILE));
+      return false;
+    } catch (NoSuchFileException | IllegalArgumentException e) {
+      return true;
+    }
+  }
+
+  /** Whether a file has a checksum that is right. */
+  private static boolean isIntact(Path file) throws IOException {
+    byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    return CheckedText.hasChecksum(bytes) && !CheckedText.isDamaged(bytes);
+  }
+
   /**
    * The identity of a directory; null if it is new.
    *
    * @throws NodeStartException if it belongs to another node or to Kafka
    */
   private static @Nullable Identity find(Path path, int nodeId) throws IOException {
-    if (!Files.exists(path.resolve(FILE))) {
+    Path file = path.resolve(needsCopy(path) ? COPY : FILE);
+    if (!Files.exists(file)) {
       if (KAFKAS_FILES.stream().anyMatch(name -> Files.exists(path.resolve(name)))) {
         throw kafkas(path);
       }
@@ -293,7 +330,18 @@ final class DataDirectories {
       }
       return null;
     }
-    Identity identity = read(path);
+    Identity identity;
+    try {
+      identity = read(file);
+    } catch (IllegalArgumentException e) {
+      throw new NodeStartException(
+          file
+              + " is invalid: "
+              + e.getMessage()
+              + ". Restore that file, or use an empty directory if other nodes have the replicas."
+              + " Nothing was changed.",
+          e);
+    }
     if (identity.nodeId() != nodeId) {
       throw new NodeStartException(
           "data directory "
@@ -329,28 +377,28 @@ final class DataDirectories {
         && (properties.containsKey("cluster.id") || properties.containsKey("broker.id"));
   }
 
-  private static Identity read(Path directory) throws IOException {
-    Path file = directory.resolve(FILE);
+  /**
+   * @throws IllegalArgumentException if the file is damaged
+   */
+  private static Identity read(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    if (CheckedText.isDamaged(bytes)) {
+      throw new IllegalArgumentException("its checksum is wrong");
+    }
     Properties properties = new Properties();
-    try (var in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      properties.load(in);
-    }
+    properties.load(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
     if (isKafkas(properties)) {
-      throw kafkas(directory);
+      throw kafkas(Objects.requireNonNull(file.getParent()));
     }
-    try {
-      String firstId = properties.getProperty("first.directory.id");
-      return new Identity(
-          properties.getProperty("version", ""),
-          Integer.parseInt(properties.getProperty("node.id", "")),
-          Uuid.parse(properties.getProperty("directory.id", "")),
-          firstId == null ? null : Uuid.parse(firstId),
-          parseIds(properties.getProperty("known.directory.ids", "")),
-          parseIds(properties.getProperty("replaced.directory.ids", "")),
-          properties.getProperty("cluster.id"));
-    } catch (IllegalArgumentException e) {
-      throw new NodeStartException(file + " is invalid: " + e.getMessage(), e);
-    }
+    String firstId = properties.getProperty("first.directory.id");
+    return new Identity(
+        properties.getProperty("version", ""),
+        Integer.parseInt(properties.getProperty("node.id", "")),
+        Uuid.parse(properties.getProperty("directory.id", "")),
+        firstId == null ? null : Uuid.parse(firstId),
+        parseIds(properties.getProperty("known.directory.ids", "")),
+        parseIds(properties.getProperty("replaced.directory.ids", "")),
+        properties.getProperty("cluster.id"));
   }
 
   private static Set<Uuid> parseIds(String text) {
@@ -484,7 +532,7 @@ final class DataDirectories {
               known,
               new TreeSet<>(replaced),
               clusterId);
-      if (!now.equals(old)) {
+      if (!now.equals(old) || !isStored(path, now)) {
         try {
           write(path, now);
           usable.set(i, new Directory(path, now));
@@ -506,7 +554,25 @@ final class DataDirectories {
     }
   }
 
+  /** False after an earlier release has written the file, or the copy was lost. */
+  private static boolean isStored(Path directory, Identity identity) {
+    byte[] expected = encode(identity);
+    try {
+      return Arrays.equals(Files.readAllBytes(directory.resolve(FILE)), expected)
+          && Arrays.equals(Files.readAllBytes(directory.resolve(COPY)), expected);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static void write(Path directory, Identity identity) throws IOException {
+    DurableFiles.replace(directory.resolve(FILE), encode(identity));
+    if (identity.clusterId() != null) { // until then, the directory has nothing to lose
+      DurableFiles.replace(directory.resolve(COPY), encode(identity));
+    }
+  }
+
+  private static byte[] encode(Identity identity) {
     StringBuilder text = new StringBuilder();
     text.append("version=").append(identity.version()).append('\n');
     text.append("# This id keeps Apache Kafka from using a directory of Millrace.\n");
@@ -521,6 +587,6 @@ final class DataDirectories {
     if (identity.clusterId() != null) {
       text.append("cluster.id=").append(identity.clusterId()).append('\n');
     }
-    DurableFiles.replace(directory.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
+    return CheckedText.encode(text.toString());
   }
 }

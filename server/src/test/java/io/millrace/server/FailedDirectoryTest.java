@@ -140,6 +140,7 @@ class FailedDirectoryTest {
     Path former = Files.move(logs, directory.resolve("former"));
     Files.createDirectory(logs);
     Files.move(former.resolve(DataDirectories.FILE), logs.resolve(DataDirectories.FILE));
+    Files.delete(former.resolve(DataDirectories.COPY));
 
     for (int start = 0; start < 2; start++) {
       try (Node node = TestNodes.start(properties);

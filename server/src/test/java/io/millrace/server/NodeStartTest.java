@@ -112,6 +112,7 @@ class NodeStartTest {
     assertThat(open(second).anyMissing()).isTrue();
 
     Files.delete(first.resolve(DataDirectories.FILE)); // an empty disk
+    Files.delete(first.resolve(DataDirectories.COPY));
     DataDirectories replaced = open(first, second);
     assertThat(replaced.anyMissing()).isTrue();
     assertThat(replaced.directoryId()).isEqualTo(before.directoryId());
@@ -186,6 +187,7 @@ class NodeStartTest {
     Files.writeString(
         file,
         Files.readString(file)
+            .replaceFirst("# crc32c .*\n", "")
             .replace("version=0", "version=" + version)
             .replace("broker.id=-1", ""));
 
@@ -193,7 +195,7 @@ class NodeStartTest {
     now.joinCluster("ours");
 
     assertThat(now.directoryId()).isEqualTo(before.directoryId());
-    assertThat(file).content().startsWith("version=0\n").contains("broker.id=-1\n");
+    assertThat(file).content().contains("\nversion=0\n").contains("broker.id=-1\n");
   }
 
   @Test
