@@ -57,7 +57,8 @@ class DamagedFilesTest {
   /** Three runs with transactions, new epochs and deleted records. */
   private static final class History {
     final LogFixture fixture =
-        new LogFixture(new JournalConfig(1 << 20, 0), "segment.bytes", "1500", "index.interval.bytes", "300");
+        new LogFixture(
+            new JournalConfig(1 << 20, 0), "segment.bytes", "1500", "index.interval.bytes", "300");
 
     /** The oldest version of each file. */
     final Map<String, byte[]> earlier = new TreeMap<>();
@@ -161,7 +162,9 @@ class DamagedFilesTest {
           committed,
           epochs,
           times,
-          log.producers().stream().map(one -> one.producerId() + "/" + one.lastSequence()).toList());
+          log.producers().stream()
+              .map(one -> one.producerId() + "/" + one.lastSequence())
+              .toList());
     }
 
     /** Returns what the node says about damage, or null if the log is as it was. */
@@ -200,12 +203,16 @@ class DamagedFilesTest {
       History sample = new History(ending);
       assertThat(sample.start()).isNull();
       sample.fixture.manager.abandon();
-      assertThat(sample.intact.keySet()).filteredOn(file -> file.endsWith(".log")).hasSizeGreaterThan(2);
+      assertThat(sample.intact.keySet())
+          .filteredOn(file -> file.endsWith(".log"))
+          .hasSizeGreaterThan(2);
       Map<String, byte[]> all = new TreeMap<>(sample.earlier);
       all.putAll(sample.intact);
       for (String file : all.keySet()) {
         for (Harm harm : Harm.values()) {
-          if (harm == Harm.STALE ? sample.earlier.containsKey(file) : sample.intact.containsKey(file)) {
+          if (harm == Harm.STALE
+              ? sample.earlier.containsKey(file)
+              : sample.intact.containsKey(file)) {
             String name = ending + " " + file + " " + harm;
             cells.add(dynamicTest(name, () -> check(name, ending, file, harm)));
           }
@@ -357,7 +364,8 @@ class DamagedFilesTest {
     assertThat(history.start()).isNull();
     history.stop();
 
-    assertThat(AtomicFile.read(history.fixture.disk, TOPIC_ID)).isEqualTo(history.intact.get(TOPIC_ID));
+    assertThat(AtomicFile.read(history.fixture.disk, TOPIC_ID))
+        .isEqualTo(history.intact.get(TOPIC_ID));
     for (String file : history.intact.keySet()) {
       if (file.endsWith(".txnindex")) {
         history.put(file, null);
@@ -386,6 +394,70 @@ class DamagedFilesTest {
     AtomicFile.writeUnsynced(fixture.disk, TOPIC_ID, topicIdFile(ID.topicId()));
     fixture.killAndReopen();
     assertThat(fixture.values()).containsExactly("acknowledged");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Harm.class)
+  void workInProgressAndNotes_changeNoRecord(Harm harm) throws IOException {
+    String segment = "orders-3/00000000000000000020";
+    byte[] records = wholeSegment(segment + ".log");
+    byte[] note = "30 a segment".getBytes(StandardCharsets.UTF_8);
+    Map<String, byte[]> files =
+        Map.of(
+            segment + ".log.cleaned",
+            records,
+            segment + ".log.deleted",
+            records,
+            segment + ".index.tmp",
+            records,
+            segment + ".swap",
+            ByteBuffer.allocate(Long.BYTES).putLong(60).array(),
+            "orders-3/00000000000000000000.removed",
+            note,
+            "orders-3/former.1/00000000000000000020.log",
+            records,
+            "orders-3/damage",
+            note,
+            "offsets-checkpoint.tmp",
+            note);
+    for (Ending ending : List.of(Ending.STOP, Ending.KILL)) {
+      History history = new History(ending);
+      history.fixture.disk.createDirectory("orders-3/former.1");
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        history.put(file.getKey(), harm.of(file.getValue(), file.getValue()));
+      }
+
+      history.start();
+
+      assertThat(history.see()).isEqualTo(history.expected);
+      history.fixture.manager.abandon();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
+  void logOfADeletedTopic_comesBackWhole_orReportsItsSegment(Harm harm) throws IOException {
+    boolean isLast = false;
+    for (int i = 0; !isLast; i++) {
+      History history = new History(Ending.STOP);
+      LogFixture fixture = history.fixture;
+      history.start();
+      fixture.log.takeOutOfService("deleted");
+      fixture.manager.keep(ID);
+      fixture.run();
+      history.stop();
+      String kept =
+          fixture.disk.list("").stream().filter(name -> name.endsWith("-delete")).findAny().get();
+      List<String> names = fixture.disk.list(kept);
+      String file = kept + "/" + names.get(i);
+      isLast = i == names.size() - 1;
+      history.put(file, harm.of(AtomicFile.read(fixture.disk, file), null));
+
+      String report = history.start();
+
+      assertThat(report == null || file.endsWith(".log")).as("%s: %s", file, report).isTrue();
+      fixture.manager.abandon();
+    }
   }
 
   @Test

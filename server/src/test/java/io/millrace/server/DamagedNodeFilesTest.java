@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,7 +126,9 @@ class DamagedNodeFilesTest {
       files.addAll(FileTrees.files(nodes.saved(SavedNodes.STOPPED)));
       files.addAll(FileTrees.files(nodes.saved(SavedNodes.KILLED)));
     }
-    assertThat(files).filteredOn(file -> KINDS.stream().noneMatch(kind -> kind.matches(file))).isEmpty();
+    assertThat(files)
+        .filteredOn(file -> KINDS.stream().noneMatch(kind -> kind.matches(file)))
+        .isEmpty();
 
     String manual = Files.readString(Path.of("../docs/files-on-disk.md"));
     assertThat(KINDS).allSatisfy(kind -> assertThat(manual).contains("`" + kind.name() + "`"));
@@ -174,7 +175,7 @@ class DamagedNodeFilesTest {
   @Test
   void onlyReplicas_areServed_orReportedAndServedAfterTheRemedy() throws Exception {
     one.restore(SavedNodes.STOPPED);
-    List<String> harmed = harmReplicas(one, SavedNodes.STOPPED);
+    List<String> harmed = harmReplicas(one);
     List<Integer> withOtherCopies =
         one.partitions().stream()
             .filter(at -> !harmed.get(at).matches(".*(\\.log|partition\\.metadata)"))
@@ -188,7 +189,8 @@ class DamagedNodeFilesTest {
     for (int partition : one.partitions()) {
       if (!withOtherCopies.contains(partition)) {
         Path file = one.home().resolve(harmed.get(partition));
-        Files.write(file, Files.readAllBytes(one.saved(SavedNodes.STOPPED).resolve(harmed.get(partition))));
+        Files.write(
+            file, Files.readAllBytes(one.saved(SavedNodes.STOPPED).resolve(harmed.get(partition))));
         Files.deleteIfExists(file.resolveSibling("damage"));
       }
     }
@@ -207,7 +209,7 @@ class DamagedNodeFilesTest {
                     ending,
                     () -> {
                       three().restore(ending);
-                      harmReplicas(three, ending);
+                      harmReplicas(three);
                       three.start();
                       three.assertFirstServes(three.partitions());
                       three.kill();
@@ -243,18 +245,17 @@ class DamagedNodeFilesTest {
     }
   }
 
-  /** Returns the harmed file of each partition: the newest of its kind that has an old version. */
-  private static List<String> harmReplicas(SavedNodes nodes, String ending) throws IOException {
-    List<String> files = FileTrees.files(nodes.saved(ending));
+  /** Returns the harmed file of each partition: the last of its kind after the first run. */
+  private static List<String> harmReplicas(SavedNodes nodes) throws IOException {
     Path earlier = nodes.saved(SavedNodes.EARLIER);
+    List<String> files = FileTrees.files(earlier);
     List<String> harmed = new ArrayList<>();
     for (Kind kind : OF_REPLICAS) {
-      for (Harm harm : Arrays.asList(Harm.values())) {
+      for (Harm harm : Harm.values()) {
         String replica = SavedNodes.TOPIC + "-" + harmed.size() + "/";
         String name =
             files.stream()
                 .filter(file -> file.startsWith(replica) && kind.matches(file))
-                .filter(file -> Files.exists(earlier.resolve(file)))
                 .reduce((first, second) -> second)
                 .orElseThrow(() -> new AssertionError("no " + kind + " in " + replica));
         harm.applyTo(nodes.home().resolve(name), earlier.resolve(name));

@@ -69,7 +69,8 @@ final class SavedNodes {
     start();
     try (Admin admin = admin()) {
       Map<Integer, List<Integer>> replicas = new HashMap<>();
-      partitions().forEach(at -> replicas.put(at, IntStream.rangeClosed(1, count).boxed().toList()));
+      partitions()
+          .forEach(at -> replicas.put(at, IntStream.rangeClosed(1, count).boxed().toList()));
       NewTopic topic = new NewTopic(TOPIC, replicas).configs(Map.of("retention.ms", RETENTION));
       admin.createTopics(List.of(topic, new NewTopic("gone", 1, (short) count))).all().get();
       write("first");
@@ -79,7 +80,8 @@ final class SavedNodes {
       write("second");
       committed.remove(0);
       var deletions = new HashMap<TopicPartition, RecordsToDelete>();
-      topicPartitions(partitions()).forEach(at -> deletions.put(at, RecordsToDelete.beforeOffset(1)));
+      topicPartitions(partitions())
+          .forEach(at -> deletions.put(at, RecordsToDelete.beforeOffset(1)));
       admin.deleteRecords(deletions).all().get();
       admin.deleteTopics(List.of("gone")).all().get();
       admin.alterConsumerGroupOffsets("g", Map.of(FIRST, new OffsetAndMetadata(3))).all().get();
@@ -94,7 +96,8 @@ final class SavedNodes {
   private void write(String run) {
     Map<String, Object> settings = new HashMap<>(client());
     settings.put("transactional.id", "t");
-    try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       producer.initTransactions();
       for (String value : List.of(run + " 1", "aborted", run + " 2")) {
         producer.beginTransaction();
@@ -136,7 +139,9 @@ final class SavedNodes {
   void start() {
     var starts =
         plan.stream()
-            .map(node -> Node.start(NodeConfig.from(node), new NodeProgress() {}, health.environment()))
+            .map(
+                node ->
+                    Node.start(NodeConfig.from(node), new NodeProgress() {}, health.environment()))
             .toList();
     running = starts.stream().map(TestNodes::await).toList();
   }
@@ -167,9 +172,22 @@ final class SavedNodes {
       } while (!isLedByFirst(admin, wanted));
       ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
       assertThat(admin.listTopics().names().get()).containsExactly(TOPIC);
-      assertThat(admin.describeConfigs(List.of(topic)).all().get().get(topic).get("retention.ms").value())
+      assertThat(
+              admin
+                  .describeConfigs(List.of(topic))
+                  .all()
+                  .get()
+                  .get(topic)
+                  .get("retention.ms")
+                  .value())
           .isEqualTo(RETENTION);
-      assertThat(admin.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get().get(FIRST).offset())
+      assertThat(
+              admin
+                  .listConsumerGroupOffsets("g")
+                  .partitionsToOffsetAndMetadata()
+                  .get()
+                  .get(FIRST)
+                  .offset())
           .isEqualTo(3);
     }
   }
@@ -180,8 +198,10 @@ final class SavedNodes {
     if (topic == null) {
       return false;
     }
-    List<Integer> others = wanted.stream().filter(at -> topic.partitions().get(at).leader() != 1).toList();
-    if (!others.isEmpty() && others.stream().allMatch(at -> topic.partitions().get(at).isr().contains(1))) {
+    List<Integer> others =
+        wanted.stream().filter(at -> topic.partitions().get(at).leader() != 1).toList();
+    if (!others.isEmpty()
+        && others.stream().allMatch(at -> topic.partitions().get(at).isr().contains(1))) {
       var election = admin.electLeaders(ElectionType.PREFERRED, topicPartitions(others));
       TestNodes.await(election.partitions().toCompletionStage().toCompletableFuture());
     }
@@ -197,10 +217,14 @@ final class SavedNodes {
     wanted.forEach(at -> read.put(at, new ArrayList<>()));
     String last = committed.get(committed.size() - 1);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TestNodes.START_SECONDS);
-    try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(topicPartitions(wanted));
-      while (!read.values().stream().allMatch(values -> values.contains(last)) && System.nanoTime() - deadline < 0) {
-        consumer.poll(Duration.ofMillis(100)).forEach(record -> read.get(record.partition()).add(record.value()));
+      while (!read.values().stream().allMatch(values -> values.contains(last))
+          && System.nanoTime() - deadline < 0) {
+        consumer
+            .poll(Duration.ofMillis(100))
+            .forEach(record -> read.get(record.partition()).add(record.value()));
       }
     }
     return read;
@@ -215,7 +239,8 @@ final class SavedNodes {
   }
 
   private Map<String, Object> client() {
-    return Map.of("bootstrap.servers", "localhost:" + running.get(0).port(), "retry.backoff.ms", 20);
+    return Map.of(
+        "bootstrap.servers", "localhost:" + running.get(0).port(), "retry.backoff.ms", 20);
   }
 
   @Override

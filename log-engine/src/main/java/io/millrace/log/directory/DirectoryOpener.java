@@ -1,7 +1,5 @@
 package io.millrace.log.directory;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
@@ -19,6 +17,7 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +44,7 @@ final class DirectoryOpener {
   private static final String DELETED_SUFFIX = "-delete";
 
   /** Exactly {@link #deletedName}, because a similar name may be a damaged one of a kept log. */
-  private static final Pattern DELETED_NAME =
-      Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
+  private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
   private static final long UNREADABLE = -1;
 

@@ -86,7 +86,11 @@ final class LogRepair {
   }
 
   void damageFound(LogDamage damage) {
-    LOG.error("flushed data is damaged partition={} reason={}. {}", state.id, damage.what(), LogDamage.REMEDY);
+    LOG.error(
+        "flushed data is damaged partition={} reason={}. {}",
+        state.id,
+        damage.what(),
+        LogDamage.REMEDY);
     state.damage = damage;
     log.onFlushLoop(
         () -> {

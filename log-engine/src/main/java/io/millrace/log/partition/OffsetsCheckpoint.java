@@ -132,8 +132,8 @@ public final class OffsetsCheckpoint {
   }
 
   /**
-   * Compares the entries of the file with those of the copy. If they differ, either file may be
-   * the old one, so each entry is reduced to what is safe in both cases.
+   * Compares the entries of the file with those of the copy. If they differ, either file may be the
+   * old one, so each entry is reduced to what is safe in both cases.
    *
    * @param entries from {@link #read}; changed in place
    * @return false if they differ

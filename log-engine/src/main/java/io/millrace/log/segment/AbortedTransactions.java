@@ -1,11 +1,11 @@
 package io.millrace.log.segment;
 
-import java.util.Arrays;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**

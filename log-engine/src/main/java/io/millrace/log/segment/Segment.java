@@ -215,7 +215,9 @@ public final class Segment {
   private SparseIndex load() throws IOException {
     SparseIndex.Stored stored;
     try {
-      stored = SegmentLoader.readOrRebuild(storage, directory, baseOffset, nextOffset, file(), endPosition());
+      stored =
+          SegmentLoader.readOrRebuild(
+              storage, directory, baseOffset, nextOffset, file(), endPosition());
     } catch (IOException e) {
       SparseIndex pinned = pinnedIndex;
       if (pinned != null) {

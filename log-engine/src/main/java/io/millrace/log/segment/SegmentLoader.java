@@ -1,6 +1,5 @@
 package io.millrace.log.segment;
 
-import java.util.Arrays;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
@@ -8,6 +7,7 @@ import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,7 +218,8 @@ public final class SegmentLoader {
     storage.delete(
         AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.TIME_INDEX)));
     storage.delete(AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED)));
-    storage.delete(AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED_CHECKSUM)));
+    storage.delete(
+        AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED_CHECKSUM)));
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
       Walk walk = new Walk(baseOffset, indexInterval);
@@ -280,7 +281,12 @@ public final class SegmentLoader {
    * A sealed segment's index from its files; when they are missing or damaged, from its batches.
    */
   static SparseIndex.Stored readOrRebuild(
-      LogStorage storage, String directory, long baseOffset, long nextOffset, LogFile file, long end)
+      LogStorage storage,
+      String directory,
+      long baseOffset,
+      long nextOffset,
+      LogFile file,
+      long end)
       throws IOException {
     SparseIndex.Stored stored = readIndex(storage, directory, baseOffset);
     // An index from a stop, when the segment was shorter, would make retention delete it early.

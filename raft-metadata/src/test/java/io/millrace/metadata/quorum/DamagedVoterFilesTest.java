@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.millrace.metadata.kv.KvSnapshot;
 import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.kv.VoterChange;
 import io.millrace.testing.FileTrees;
 import io.millrace.testing.Harm;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
@@ -118,6 +120,39 @@ class DamagedVoterFilesTest {
     }
   }
 
+  @Test
+  void voterFileOfAFormerIncarnation_makesAnObserverThatCanBeAdded() throws Exception {
+    voters = new TestVoters(directory, 3);
+    harmed = 3;
+    voters.startAll();
+    voters.put("/first", "v");
+    voters.stop(3);
+    Path file = voters.directory(3).resolve("voter");
+    byte[] former = Files.readAllBytes(file);
+    voters.wipe(3);
+    voters.start(3);
+    awaitVote();
+    assertHasEverything();
+    voters.stop(3);
+    Files.write(file, former);
+
+    voters.start(3).removed().get(TestVoters.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    voters.stop(3);
+    voters.start(3);
+    voters.change(VoterChange.Kind.ADD, 3);
+
+    awaitVote();
+    assertThat(voters.directory(3).resolve("removed")).isNotEmptyDirectory();
+  }
+
+  private void awaitVote() {
+    TestVoters.await(
+        "a vote",
+        () ->
+            voters.voter(voters.awaitLeader()).voterStatus().getMembersList().stream()
+                .anyMatch(one -> Voters.same(one, voters.voter(harmed).voterStatus().getSelf())));
+  }
+
   private interface Check {
     void run(Kind kind, Harm harm) throws Exception;
   }
@@ -167,11 +202,7 @@ class DamagedVoterFilesTest {
     if (ALL || (harm == Harm.FLIPPED && kind.name().startsWith("SEGMENT"))) {
       voters.startAll();
       assertHasEverything();
-      TestVoters.await(
-          "a vote",
-          () ->
-              voters.voter(voters.awaitLeader()).voterStatus().getMembersList().stream()
-                  .anyMatch(one -> Voters.same(one, voters.voter(harmed).voterStatus().getSelf())));
+      awaitVote();
       return;
     }
     try (VoterStorage storage = VoterStorage.open(config())) {
