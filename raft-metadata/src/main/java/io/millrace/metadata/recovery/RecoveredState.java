@@ -114,7 +114,7 @@ public record RecoveredState(
             new TopicImage(topic.id(), topic.name(), partitions),
             deleted.configs(),
             deleted.directories(),
-            wallMillis,
+            Math.max(wallMillis, deleted.deletedMs()), // this machine's clock may be behind
             Math.max(deleted.graceMs(), GRACE_OF_DELETED_TOPICS.toMillis())));
   }
 

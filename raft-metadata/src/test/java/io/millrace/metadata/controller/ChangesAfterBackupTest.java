@@ -6,6 +6,9 @@ import static io.millrace.metadata.request.ReportLogs.Use.SET_ASIDE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.DeleteTopics;
+import io.millrace.metadata.request.GracePeriod;
+import io.millrace.metadata.request.TopicRef;
 import io.millrace.metadata.request.UndeleteTopic;
 import java.util.List;
 import java.util.Map;
@@ -235,6 +238,21 @@ class ChangesAfterBackupTest {
           .as("adopt=%s", adopt)
           .isEqualTo(adopt ? row.withAdoption() : row.result());
     }
+  }
+
+  @Test
+  void recoveryWithAClockThatIsBehind_doesNotBackdateADeletion() {
+    long deletedMs = 1_900_000_000_000L;
+    var cluster = new RecoveredCluster().topic("t", 1);
+    cluster.run(
+        new DeleteTopics(
+            List.of(TopicRef.of(cluster.id("t"))), new GracePeriod(deletedMs, 60_000, false)));
+
+    cluster.log(1, "t", DELETED, 9).recover(false, Set.of(), 1, 2, 3);
+
+    assertThat(cluster.image().topics().deleted().values())
+        .singleElement()
+        .satisfies(deleted -> assertThat(deleted.deletedMs()).isEqualTo(deletedMs));
   }
 
   @Test
