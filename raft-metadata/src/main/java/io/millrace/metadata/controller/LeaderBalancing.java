@@ -39,6 +39,8 @@ final class LeaderBalancing {
 
   private record Partition(Uuid topicId, int index) {}
 
+  private record Move(int formerLeader, long nanos) {}
+
   private record Step(int moved, boolean isLast) {}
 
   private final boolean enabled;
@@ -48,8 +50,8 @@ final class LeaderBalancing {
   private final SelfBalancing.Writer writer;
   private final ReturnedBrokers returned;
 
-  /** When partitions got a leader other than the preferred one, oldest first. Only recent ones. */
-  private final Map<Partition, Long> movedAtNanos = new LinkedHashMap<>();
+  /** The last leader change of each partition, oldest first. Only recent ones are kept. */
+  private final Map<Partition, Move> moves = new LinkedHashMap<>();
 
   /** The brokers whose step is being written. */
   private final Set<Integer> writing = new HashSet<>();
@@ -72,14 +74,17 @@ final class LeaderBalancing {
   /** Forgets everything, when the controller becomes active or inactive. */
   void clear() {
     returned.clear();
-    movedAtNanos.clear();
+    moves.clear();
     nextRoundNanos = clock.monotonicNanos() + intervalNanos;
   }
 
   /** What the controller knows about the brokers, for elections that cannot wait. */
   Readiness readiness() {
     long now = clock.monotonicNanos();
-    return new Readiness(id -> returned.isWarmingUp(id, now), id -> returned.isUnsteady(id, now));
+    return new Readiness(
+        id -> returned.isWarmingUp(id, now),
+        id -> returned.isUnsteady(id, now),
+        this::formerLeader);
   }
 
   /** One peer's report is enough here, because waiting does little harm. */
@@ -100,10 +105,8 @@ final class LeaderBalancing {
       PartitionImage after = change.after();
       if (enabled && before != null && after != null && before.leader() != after.leader()) {
         Partition partition = new Partition(change.topicId(), change.partition());
-        movedAtNanos.remove(partition);
-        if (after.leader() != after.preferredLeader()) {
-          movedAtNanos.put(partition, now);
-        }
+        moves.remove(partition);
+        moves.put(partition, new Move(before.leader(), now));
       }
     }
   }
@@ -120,9 +123,9 @@ final class LeaderBalancing {
     if (!enabled) {
       return;
     }
-    for (Iterator<Long> moves = movedAtNanos.values().iterator();
-        moves.hasNext() && now - moves.next() >= settleNanos; ) {
-      moves.remove();
+    Iterator<Move> oldest = moves.values().iterator();
+    while (oldest.hasNext() && now - oldest.next().nanos() >= settleNanos) {
+      oldest.remove();
     }
     if (now - nextRoundNanos >= 0) {
       nextRoundNanos = now + intervalNanos;
@@ -164,19 +167,27 @@ final class LeaderBalancing {
     for (var partition : image.topics().partitionsOn(broker)) {
       if (partition.state().preferredLeader() == broker) {
         preferring++;
-        someMustWait |= hasJustMoved(partition.topic(), partition.state());
+        someMustWait |= mustWait(partition.topic(), partition.state());
       }
     }
     int limit = Math.min(MAX_PARTITIONS_PER_STEP, Math.max(1, (preferring + STEPS - 1) / STEPS));
     // One more than the limit shows whether another step is needed.
     List<MetadataChange> changes =
-        Elections.electPreferred(image, Set.of(broker), this::hasJustMoved, limit + 1);
+        Elections.electPreferred(image, Set.of(broker), this::mustWait, limit + 1);
     int moved = Math.min(limit, changes.size());
     return new ControlDecision<>(
         changes.subList(0, moved), new Step(moved, moved == changes.size() && !someMustWait));
   }
 
-  private boolean hasJustMoved(TopicImage topic, PartitionImage state) {
-    return movedAtNanos.containsKey(new Partition(topic.id(), state.partition()));
+  private boolean mustWait(TopicImage topic, PartitionImage state) {
+    return state.leader() != state.preferredLeader()
+        && moves.containsKey(new Partition(topic.id(), state.partition()));
+  }
+
+  private int formerLeader(TopicImage topic, PartitionImage state) {
+    Move move = moves.get(new Partition(topic.id(), state.partition()));
+    return move != null && state.leader() == state.preferredLeader()
+        ? move.formerLeader()
+        : PartitionImage.NO_LEADER;
   }
 }

@@ -60,7 +60,7 @@ public final class Elections {
                 id,
                 Partitions.serving(image, topic, state, others),
                 image.allowsUncleanElection(topic.name()),
-                readiness.successors(image, state)));
+                readiness.successors(image, topic, state)));
   }
 
   /**
@@ -84,7 +84,7 @@ public final class Elections {
                     state.leader(),
                     Partitions.serving(image, topic, state),
                     image.allowsUncleanElection(topic.name()),
-                    Readiness.UNKNOWN.successors(image, state))
+                    Readiness.UNKNOWN.successors(image, topic, state))
                 : LeaderElector.elect(state, Partitions.serving(image, topic, state), false));
   }
 
@@ -117,7 +117,8 @@ public final class Elections {
           }
           IntPredicate others = Partitions.serving(image, topic, state).and(avoided.negate());
           int leader =
-              LeaderElector.firstActive(readiness.successors(image, state), state.isr(), others);
+              LeaderElector.firstActive(
+                  readiness.successors(image, topic, state), state.isr(), others);
           if (leader != PartitionImage.NO_LEADER) {
             return state.next(leader, state.isr());
           }

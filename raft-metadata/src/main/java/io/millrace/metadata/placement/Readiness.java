@@ -3,9 +3,11 @@ package io.millrace.metadata.placement;
 import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.ToIntBiFunction;
 
 /**
  * Ranks the replicas that could replace a leader, so that the partition does not have to move again
@@ -13,17 +15,26 @@ import java.util.function.IntPredicate;
  *
  * @param warmingUp accepts the brokers that have only just started
  * @param unsteady accepts the brokers that have recently been slower than their peers
+ * @param formerLeader gives the broker that has just handed a partition back to its preferred
+ *     replica, or -1. Some clients lose track of a leader that moves away and back quickly.
  */
 @Internal
-public record Readiness(IntPredicate warmingUp, IntPredicate unsteady) {
+public record Readiness(
+    IntPredicate warmingUp,
+    IntPredicate unsteady,
+    ToIntBiFunction<TopicImage, PartitionImage> formerLeader) {
 
   /** For decisions that know only the metadata, and so only which brokers are marked as slow. */
-  public static final Readiness UNKNOWN = new Readiness(id -> false, id -> false);
+  public static final Readiness UNKNOWN =
+      new Readiness(id -> false, id -> false, (topic, state) -> PartitionImage.NO_LEADER);
 
   /** The replicas with the best successor first. Equally good replicas keep their order. */
-  public List<Integer> successors(MetadataImage image, PartitionImage state) {
+  public List<Integer> successors(MetadataImage image, TopicImage topic, PartitionImage state) {
+    int former = formerLeader.applyAsInt(topic, state);
     return state.replicas().stream()
-        .sorted(Comparator.comparingInt(id -> rank(image, state, id)))
+        .sorted(
+            Comparator.<Integer>comparingInt(id -> rank(image, state, id))
+                .thenComparing(id -> id == former))
         .toList();
   }
 

@@ -62,7 +62,7 @@ public record ControlledShutdown(int brokerId, long epoch)
                       state,
                       brokerId,
                       Partitions.serving(image, topic, state, others),
-                      readiness.successors(image, state));
+                      readiness.successors(image, topic, state));
               remaining[0] += next.leader() == brokerId ? 1 : 0;
               return next;
             }));

@@ -51,7 +51,7 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                         brokerId,
                         others,
                         unclean,
-                        Readiness.UNKNOWN.successors(image, state))
+                        Readiness.UNKNOWN.successors(image, topic, state))
                     .withoutEligible(id -> id == brokerId);
               }
               // The replica may have lost records that it had acknowledged. A delayed fetch of its

@@ -163,6 +163,26 @@ class LeaderBalancingTest {
         .noneMatch(state -> state.leader() == 11);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"stop", "slow"})
+  void partitionThatMustMoveRightAfterItsReturn_doesNotGoBackToItsFormerLeader(String why) {
+    restart(11);
+    List<PartitionImage> away = partitions();
+    cluster.time.runUntil("all steps", () -> leads(11) == SHARE, 17 * SECOND);
+
+    if (why.equals("stop")) {
+      stop(11);
+    } else {
+      markSlow(11);
+    }
+
+    assertThat(partitions())
+        .filteredOn(state -> state.preferredLeader() == 11)
+        .hasSize(SHARE)
+        .allSatisfy(
+            state -> assertThat(state.leader()).isNotIn(11, away.get(state.partition()).leader()));
+  }
+
   @Test
   void partitionThatHasJustMoved_waitsTenSeconds() {
     restart(11);
