@@ -81,6 +81,7 @@ class DamagedNodeFilesTest {
           new Kind(Owner.NODE, ".lock"),
           new Kind(Owner.NODE, ".node-lock"),
           new Kind(Owner.NODE, "last-trusted-time"),
+          new Kind(Owner.NODE, "metadata-position"),
           new Kind(Owner.NODE, "__metadata/applied-index"),
           new Kind(Owner.NODE, "__metadata/configured-voters"),
           new Kind(Owner.NODE, "__metadata/known-voters"),
@@ -230,6 +231,20 @@ class DamagedNodeFilesTest {
     one.recoverQuorum();
     one.start();
     one.assertFirstServes(one.partitions());
+  }
+
+  @Test
+  void lostJournal_isAFinding_untilItsNoteIsDeleted() throws Exception {
+    one.restore(SavedNodes.KILLED);
+    Files.delete(one.home().resolve("journal.0"));
+
+    one.start();
+    one.health.awaitFound(Check.FILE_DAMAGED);
+
+    Path note = one.home().resolve("journal.damage");
+    assertThat(note).content().contains("journal.0", "delete " + note);
+    Files.delete(note);
+    one.health.awaitCleared(Check.FILE_DAMAGED);
   }
 
   private static void harmNode(SavedNodes nodes, List<Kind> kinds, Harm harm) throws IOException {

@@ -1,5 +1,8 @@
 package io.millrace.server.health;
 
+import io.millrace.log.LogDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
 import io.millrace.health.Finding;
@@ -26,6 +29,13 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
   /** Waits for the file systems. */
   public void disks(Consumer<Finding> out) {
     for (DirectoryStatus one : logs.directories()) {
+      Path note = Path.of(one.path(), LogDirectory.JOURNAL_DAMAGE_FILE);
+      if (one.isOnline() && Files.exists(note)) {
+        out.accept(
+            Check.FILE_DAMAGED.found(
+                Subject.ofNode(nodeId),
+                "Broker " + nodeId + " may have lost records with its journal; see " + note));
+      }
       if (one.hasRoomAgain()) {
         out.accept(DiskRules.reopening(nodeId, one.path()));
         continue;
