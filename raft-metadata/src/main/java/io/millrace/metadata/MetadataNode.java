@@ -412,15 +412,33 @@ public final class MetadataNode implements AutoCloseable {
    * seconds; do not call it on an event loop.
    */
   @Override
-  public synchronized void close() {
+  public void close() {
+    close(false);
+  }
+
+  /**
+   * As {@link #close}, but as after a crash, only the other voters learn that the broker has left
+   * its partitions. A recovery from this voter depends on that.
+   */
+  @Internal
+  public void kill() {
+    close(config.voters().size() > 1);
+  }
+
+  private synchronized void close(boolean voterFirst) {
     closed = true;
-    client.close();
+    if (!voterFirst) {
+      client.close();
+    }
     Voter own = voter;
     ControllerListener open = listener;
     if (own != null && open != null) {
       own.stop();
       open.close();
       own.closeLoops();
+    }
+    if (voterFirst) {
+      client.close();
     }
     clientThread.shutdown().completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS).join();
     if (known != null) {

@@ -152,6 +152,18 @@ final class QuorumService implements NodeService {
     if (metadata != null) {
       metadata.close();
     }
+    closePositions();
+  }
+
+  @Override
+  public void kill() {
+    if (metadata != null) {
+      metadata.kill();
+    }
+    closePositions();
+  }
+
+  private void closePositions() {
     Futures.all(positions, writer -> writer.close().thenApply(closed -> true))
         .completeOnTimeout(List.of(), STORE_SECONDS, TimeUnit.SECONDS) // a disk may hang
         .join();
