@@ -7,6 +7,12 @@ import static io.millrace.server.coordinator.share.partition.Acknowledgement.Typ
 import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.Uuid;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.Purge;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.group.Images;
@@ -158,6 +164,27 @@ class QueueDurabilityTest extends QueueFixture {
                 world.shards.<String>submit(
                     0, (shard, turn, answer) -> turn.answer(answer, shard.summary()))))
         .isEqualTo("sharePartitions=0");
+  }
+
+  @Test
+  void topicThatRecoveredMetadataDoNotKnow_keepsItsStateUntilItIsPurged() {
+    ann.startFetch(1, 10_000);
+    world.loop.run();
+    TopicsImage without = world.image.topics().without(QueueWorld.TOPIC);
+    var purged = PersistentMap.<Uuid, Purge>empty().with(QueueWorld.TOPIC, new Purge(1, List.of()));
+
+    assertThat(storedAfterARecoveryWith(without)).startsWith("sharePartitions=1");
+    assertThat(storedAfterARecoveryWith(without.withPurged(purged))).isEqualTo("sharePartitions=0");
+  }
+
+  private String storedAfterARecoveryWith(TopicsImage topics) {
+    MetadataImage old = world.image;
+    var configs = old.configs().with(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1");
+    world.image = new MetadataImage(old.revision() + 1, old.term(), old.cluster(), topics, configs, 0);
+    world.moveCoordinator(false);
+    world.loop.run();
+    return world.await(
+        world.shards.<String>submit(0, (shard, turn, answer) -> turn.answer(answer, shard.summary())));
   }
 
   @Test
