@@ -82,7 +82,7 @@ final class RecoveryCheck implements NodeService {
     for (TopicPartitionId id : kept) {
       if (partitions.getOrDefault(id.topicId(), List.of()).contains(id.partition())) {
         LOG.warn(
-            "keeping the log of a deleted topic as a stray directory, because the recovered cluster lacks its newest records, topicId={} partition={}",
+            "setting the log of a deleted topic aside under a new topic id, because the recovered cluster lacks its newest records, topicId={} partition={}",
             id.topicId(),
             id.partition());
         logs.setAside(id);
@@ -91,7 +91,7 @@ final class RecoveryCheck implements NodeService {
     for (PartitionLog log : logs.logs()) {
       if (partitions.getOrDefault(log.id().topicId(), List.of()).contains(log.id().partition())) {
         LOG.warn(
-            "keeping a log as a stray directory, because the recovered cluster has continued without its newest records, partition={} end={}",
+            "setting a log aside under a new topic id, because the recovered cluster has continued without its newest records, partition={} end={}",
             log.id(),
             log.logEndOffset());
         logs.setAside(log.id());

@@ -5,6 +5,7 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.TimestampOffset;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.record.LogEnd;
@@ -30,7 +31,17 @@ public final class LogInventory {
    * @param withTimes whether to look up the newest timestamps, which costs a read for each log
    */
   public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> kept, boolean withTimes) {
-    kept.forEach((id, end) -> add(id, "", Use.DELETED, readable(end), 0));
+    for (SetAsideLog log : logs.setAsideLogs()) {
+      // A superseded log has the name of a topic, but no claim to it.
+      if (log.reason() != SetAsideLog.Reason.SUPERSEDED) {
+        add(
+            log.id(),
+            log.hasName() ? log.id().topic() : "",
+            log.reason() == SetAsideLog.Reason.DELETED ? Use.DELETED : Use.SET_ASIDE,
+            readable(kept.getOrDefault(log.id(), EpochEnd.UNKNOWN)),
+            0);
+      }
+    }
     for (PartitionLog log : logs.logs()) {
       LogEnd end = log.isOffline() ? null : endOf(log);
       add(log.id(), log.id().topic(), Use.OPEN, end, end != null && withTimes ? newestMs(log) : 0);

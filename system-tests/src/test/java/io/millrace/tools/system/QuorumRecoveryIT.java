@@ -230,6 +230,8 @@ final class QuorumRecoveryIT {
       site.delete(1, "orders");
       site.create("orders", 1);
       site.send(1, "orders", "new");
+      site.create("later", 2);
+      site.send(2, "later", "set aside first");
       assertSucceeds(
           site.run(
               1,
@@ -263,6 +265,14 @@ final class QuorumRecoveryIT {
       site.send(3, "single", "first again");
       site.awaitRecords(3, "single", "first again");
       assertSucceeds(site.run(1, "topics", "undelete", "orders", "--replace"));
+      site.awaitRecords(1, "orders", "old");
+
+      // and a second recovery adopts what the first has set aside
+      assertThat(site.logsWith(2, "set aside first")).hasSize(1).doesNotContain("later-0");
+      site.kill(1, 2, 3);
+      assertSucceeds(site.recover(1, "--adopt-topics", "--yes"));
+      site.start(1, 2, 3);
+      site.awaitRecords(2, "later", "set aside first");
       site.awaitRecords(1, "orders", "old");
     }
   }

@@ -7,14 +7,14 @@ import static io.millrace.server.coordinator.share.partition.Acknowledgement.Typ
 import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.protocol.Uuid;
-import io.millrace.metadata.image.TopicsImage;
-import io.millrace.metadata.image.PersistentMap;
-import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.Purge;
+import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.group.Images;
 import io.millrace.server.coordinator.share.QueueWorld.Member;
 import io.millrace.server.coordinator.share.partition.Redrive;
@@ -179,12 +179,15 @@ class QueueDurabilityTest extends QueueFixture {
 
   private String storedAfterARecoveryWith(TopicsImage topics) {
     MetadataImage old = world.image;
-    var configs = old.configs().with(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1");
-    world.image = new MetadataImage(old.revision() + 1, old.term(), old.cluster(), topics, configs, 0);
+    var configs =
+        old.configs().with(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1");
+    world.image =
+        new MetadataImage(old.revision() + 1, old.term(), old.cluster(), topics, configs, 0);
     world.moveCoordinator(false);
     world.loop.run();
     return world.await(
-        world.shards.<String>submit(0, (shard, turn, answer) -> turn.answer(answer, shard.summary())));
+        world.shards.<String>submit(
+            0, (shard, turn, answer) -> turn.answer(answer, shard.summary())));
   }
 
   @Test
