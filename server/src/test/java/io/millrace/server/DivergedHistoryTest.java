@@ -76,6 +76,7 @@ class DivergedHistoryTest {
 
     healthOfOne.awaitFound(Check.METADATA_DIVERGED);
     healthOfTwo.awaitFound(Check.METADATA_DIVERGED);
+    assertThat(healthOfOne.report().has(Check.NO_CONTROLLER)).as("state is unknown").isTrue();
     assertThat(two.image().revision()).isEqualTo(seen);
     assertThat(two.metadata().client().isFenced()).isTrue();
     var change = new AllocateProducerIds(1, restored.metadata().client().brokerEpoch());

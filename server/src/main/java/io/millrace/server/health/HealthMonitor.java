@@ -69,7 +69,7 @@ public final class HealthMonitor {
 
   /** What only this node knows. */
   public CompletableFuture<HealthReport> ofNode() {
-    return own.collect().thenApplyAsync(found -> unlessDiverged(new HealthReport(found)), thread);
+    return own.collect().thenApplyAsync(found -> new HealthReport(found).plus(divergence.own()), thread);
   }
 
   /**
@@ -99,7 +99,14 @@ public final class HealthMonitor {
   /** Other findings rest on metadata that are wrong, and their remedies could lose records. */
   private HealthReport unlessDiverged(HealthReport report) {
     List<Finding> diverged = divergence.all();
-    return diverged.isEmpty() ? report : new HealthReport(diverged);
+    if (diverged.isEmpty()) {
+      return report;
+    }
+    Finding stopped =
+        Check.NO_CONTROLLER
+            .found(Subject.CLUSTER, "The controller makes no changes, because its metadata have gone back in time")
+            .withAdvice("The quorum must be recovered.", "millrace quorum recover --help");
+    return new HealthReport(diverged).plus(List.of(stopped));
   }
 
   /** Empty if no controller answers. Otherwise the node's image is as new as the answer. */

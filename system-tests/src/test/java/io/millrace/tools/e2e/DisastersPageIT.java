@@ -74,6 +74,23 @@ class DisastersPageIT {
       follow(cluster, "Every disk is lost");
       finishRecovery(cluster);
 
+      cluster.kill(1, 2, 3);
+      for (int id = 1; id <= 3; id++) {
+        copy("node-" + id + "/__metadata", "snapshot-" + id);
+      }
+      cluster.start(1, 2, 3);
+      cluster.ok("topics create payments --partitions 1");
+      cluster.produce("payments", "newer");
+      cluster.kill(1, 2, 3);
+      for (int id = 1; id <= 3; id++) {
+        lose("node-" + id + "/__metadata");
+        copy("snapshot-" + id, "node-" + id + "/__metadata");
+      }
+      follow(cluster, "The metadata have gone back in time");
+      cluster.start(1, 2, 3);
+      finishRecovery(cluster);
+      assertThat(cluster.consume("payments")).containsExactly("newer");
+
       cluster.time.setError(Duration.ofHours(2));
       CommandCluster.await(
           "expiry is held", () -> cluster.run("cluster clocks").code() == UNHEALTHY);
@@ -125,6 +142,15 @@ class DisastersPageIT {
     for (String path : paths) {
       Files.move(
           directory.resolve(path), Files.createTempDirectory(directory, "lost").resolve("files"));
+    }
+  }
+
+  private void copy(String from, String to) throws IOException {
+    Path source = directory.resolve(from);
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(to).resolve(source.relativize(file)));
+      }
     }
   }
 
