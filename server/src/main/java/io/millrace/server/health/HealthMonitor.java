@@ -69,7 +69,8 @@ public final class HealthMonitor {
 
   /** What only this node knows. */
   public CompletableFuture<HealthReport> ofNode() {
-    return own.collect().thenApplyAsync(found -> new HealthReport(found).plus(divergence.own()), thread);
+    return own.collect()
+        .thenApplyAsync(found -> new HealthReport(found).plus(divergence.own()), thread);
   }
 
   /**
@@ -104,7 +105,9 @@ public final class HealthMonitor {
     }
     Finding stopped =
         Check.NO_CONTROLLER
-            .found(Subject.CLUSTER, "The controller makes no changes, because its metadata have gone back in time")
+            .found(
+                Subject.CLUSTER,
+                "The controller makes no changes, because its metadata have gone back in time")
             .withAdvice("The quorum must be recovered.", "millrace quorum recover --help");
     return new HealthReport(diverged).plus(List.of(stopped));
   }
