@@ -133,8 +133,9 @@ public record ReportLogs(
       return false;
     }
     LogEnd winner = chosen.get(state.partition());
+    // If the quorum went back in time, a log with an older epoch can have committed records too.
     return winner.equals(LogEnd.UNDECIDED)
         ? !state.replicas().contains(brokerId)
-        : end.compareTo(winner) > 0;
+        : end.compareTo(winner) > 0 || end.offset() > winner.offset();
   }
 }
