@@ -44,6 +44,13 @@ public record MetadataDelta(
     if (!before.topics().deleted().equals(after.topics().deleted())) {
       before.topics().deleted().forEach(entry -> purged.add(entry.getKey()));
     }
+    if (!before.topics().purged().equals(after.topics().purged())) {
+      after
+          .topics()
+          .purged()
+          .entriesNotIn(before.topics().purged())
+          .forEach(entry -> purged.add(entry.getKey()));
+    }
     purged.removeIf(after.topics()::isKept);
     return purged;
   }

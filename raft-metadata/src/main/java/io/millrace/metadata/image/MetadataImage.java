@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
+import io.millrace.protocol.Uuid;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,16 @@ public record MetadataImage(
 
   /** The config key that turns the detection of slow brokers on or off. */
   public static final String SLOW_DETECTION = "slow.broker.detection.enable";
+
+  /**
+   * Whether a topic exists or can be undeleted, so that coordinators must keep its state. After a
+   * recovery of the quorum, the brokers may have the logs of any topic that was not purged.
+   */
+  @Internal
+  public boolean mayNeedStateOf(Uuid topicId) {
+    return topics.isKept(topicId)
+        || (Feature.QUORUM_RECOVERY.level(this) > 0 && !topics.isPurged(topicId));
+  }
 
   /** Whether a replica outside the ISR may lead the topic if no in-sync replica is alive. */
   public boolean allowsUncleanElection(String topic) {

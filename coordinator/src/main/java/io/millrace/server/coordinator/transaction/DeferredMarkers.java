@@ -110,7 +110,8 @@ final class DeferredMarkers {
       save(
           turn,
           transaction,
-          transaction.deferred().stream().filter(marker -> topics.isKept(marker.topicId())));
+          transaction.deferred().stream()
+              .filter(marker -> turn.image().mayNeedStateOf(marker.topicId())));
     }
     Map<DeferredMarker, Set<Integer>> written = new HashMap<>();
     List<CompletableFuture<Void>> writes = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group.offsets;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets.Key;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
@@ -31,7 +32,8 @@ record DisplacedOffsets(CommittedOffsets offsets) {
     CommittedOffset old = offsets.of(group).get(key);
     if (old != null
         && !old.topicId().equals(offset.topicId())
-        && turn.image().topics().isKept(old.topicId())) {
+        && !old.topicId().equals(Uuid.ZERO)
+        && turn.image().mayNeedStateOf(old.topicId())) {
       turn.append(new OffsetRecord(group, PREFIX + old.topicId(), key.partition(), old));
     }
     turn.append(new OffsetRecord(group, key.topic(), key.partition(), offset));

@@ -213,18 +213,11 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     new TreeMap<>(states)
         .forEach(
             (key, state) -> {
-              if (state.revision() <= image.revision() && isGone(key.topicId(), image)) {
+              if (state.revision() <= image.revision() && !image.mayNeedStateOf(key.topicId())) {
                 LOG.info("deleting the state of a deleted topic sharePartition={}", key);
                 turn.append(new Delete(key, state.stateEpoch()));
               }
             });
-  }
-
-  /** Recovered metadata may be older than a topic, which can then still be undeleted. */
-  private static boolean isGone(Uuid topicId, MetadataImage image) {
-    return Feature.QUORUM_RECOVERY.level(image) > 0
-        ? image.topics().isPurged(topicId)
-        : !image.topics().isKept(topicId);
   }
 
   // The log may begin with updates and parts whose snapshot was deleted. A newer one follows them.
