@@ -19,6 +19,7 @@ public record SetAsideLog(
     String path,
     long bytes,
     long records,
+    long endOffset,
     long sinceMs) {
 
   /** Why the log was closed. */

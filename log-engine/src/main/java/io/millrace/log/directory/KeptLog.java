@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
@@ -92,8 +93,9 @@ record KeptLog(String directory, SetAsideNote note) {
     if (note != null && note.known().id().topicId().toString().equals(stray.group(1))) {
       return new KeptLog(directory, note);
     }
-    if (!Occupant.of(storage, directory).hasOnlyLogFiles()) {
-      return null;
+    if (!Occupant.of(storage, directory).hasOnlyLogFiles()
+        || !LogRecovery.hasRecords(storage, directory)) {
+      return null; // such as what a power cut leaves of a new log
     }
     // The id in the name may be that of a log which needed the place, so it must not be used.
     long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));

@@ -221,6 +221,7 @@ final class KeptLogs {
         storage.describe() + "/" + log.directory(),
         entry.bytes,
         log.note().endOffset() - log.note().known().logStart(),
+        log.note().endOffset(),
         log.note().sinceMs());
   }
 

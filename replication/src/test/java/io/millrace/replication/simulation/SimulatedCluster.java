@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.DeleteTopics;
@@ -205,6 +206,11 @@ final class SimulatedCluster implements AutoCloseable {
     }
     findDamage();
     time.runUntil("logs of moved replicas deleted", this::noSurplusLogs, CATCH_UP);
+    try {
+      time.runUntil("logs of purged topics erased", () -> unknownLogs().isEmpty(), CATCH_UP);
+    } catch (AssertionError e) {
+      throw Invariants.violated("everyLogBelongsToATopic", unknownLogs().toString());
+    }
     // A deletion can take effect this late. The replicas of the next topic must open then.
     time.runUntil("all replicas still in sync", this::allInSync, CATCH_UP);
     checkFinalState();
@@ -244,6 +250,21 @@ final class SimulatedCluster implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /** The metadata never go back here, so every log must belong to a topic that they keep. */
+  private List<String> unknownLogs() {
+    List<String> unknown = new ArrayList<>();
+    for (SimulatedNode node : nodes.values()) {
+      TopicsImage topics = node.metadata().image().topics();
+      node.logs().stream()
+          .filter(log -> !topics.isKept(log.id().topicId()))
+          .forEach(log -> unknown.add(node.id + ": " + log.id()));
+      node.setAsideLogs().stream()
+          .filter(log -> !topics.isKept(log.id().topicId()))
+          .forEach(log -> unknown.add(node.id + ": " + log));
+    }
+    return unknown;
   }
 
   /** Reads all logs repeatedly until no damage is found; each finding must be repaired. */

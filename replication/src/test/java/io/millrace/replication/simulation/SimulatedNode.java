@@ -10,6 +10,7 @@ import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerExpiration;
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.simulated.SimulatedStorage;
@@ -145,6 +146,10 @@ final class SimulatedNode {
 
   Collection<ReplicatedPartition> partitions() {
     return running == null ? List.of() : running.registry.partitions();
+  }
+
+  List<SetAsideLog> setAsideLogs() {
+    return running == null ? List.of() : running.logs.setAsideLogs();
   }
 
   Collection<PartitionLog> logs() {

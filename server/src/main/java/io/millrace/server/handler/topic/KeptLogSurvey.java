@@ -3,6 +3,8 @@ package io.millrace.server.handler.topic;
 import io.millrace.concurrent.Futures;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.LogEnd;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -102,7 +105,7 @@ record KeptLogSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer
         .deletedMs(deleted.deletedMs())
         .purgeMs(deleted.purgeMs())
         .bytes(isCounted ? bytes(logs) : -1)
-        .records(isCounted ? records(logs) : -1)
+        .records(isCounted ? records(logs, log -> withUploads(log, topic)) : -1)
         .build();
   }
 
@@ -125,7 +128,7 @@ record KeptLogSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer
         .setAside(true)
         .superseded(logs.get(0).superseded())
         .bytes(bytes(logs))
-        .records(records(logs))
+        .records(records(logs, KeptLog::records))
         .build();
   }
 
@@ -133,10 +136,18 @@ record KeptLogSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer
     return logs.stream().mapToLong(KeptLog::bytes).sum();
   }
 
+  /** Includes the records that are only in the object store. */
+  private static long withUploads(KeptLog log, TopicImage topic) {
+    PartitionImage state = topic.partition(log.partition());
+    return state == null || state.remote().equals(RemoteLog.NONE)
+        ? log.records()
+        : Math.max(log.records(), log.endOffset() - state.remote().startOffset());
+  }
+
   /** Counts the longest replica of each partition. */
-  private static long records(List<KeptLog> logs) {
+  private static long records(List<KeptLog> logs, ToLongFunction<KeptLog> count) {
     Map<Integer, Long> longest = new HashMap<>();
-    logs.forEach(log -> longest.merge(log.partition(), log.records(), Math::max));
+    logs.forEach(log -> longest.merge(log.partition(), count.applyAsLong(log), Math::max));
     return longest.values().stream().mapToLong(Long::longValue).sum();
   }
 

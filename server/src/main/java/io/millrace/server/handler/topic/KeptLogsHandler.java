@@ -43,7 +43,10 @@ record KeptLogsHandler(PartitionRegistry registry, Supplier<MetadataImage> image
         .openTopics(open)
         .logs(
             logs.setAsideLogs(wanted).stream()
-                .map(log -> describe(log, ends.getOrDefault(log.id(), EpochEnd.UNKNOWN)))
+                .map(
+                    log ->
+                        describe(
+                            log, ends.getOrDefault(log.id(), new EpochEnd(-1, log.endOffset()))))
                 .toList())
         .build();
   }
