@@ -4,7 +4,6 @@ import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
