@@ -94,6 +94,7 @@ class DamagedNodeFilesTest {
           new Kind(Owner.OTHER, "log_inprogress_FIRST", RAFT + "current/log_inprogress_\\d+"),
           new Kind(Owner.OTHER, "snapshot.TERM_INDEX", RAFT + "sm/snapshot\\.\\d+_\\d+(\\.md5)?"),
           new Kind(Owner.OTHER, "00000000000000000000.removed", ".*/0+\\.removed"),
+          new Kind(Owner.OTHER, "set-aside", ".*/set-aside"),
           new Kind(Owner.OTHER, "*.tmp", ".*\\.tmp"));
 
   private static final List<Kind> OF_REPLICAS = kindsOf(Owner.REPLICA);
@@ -130,6 +131,8 @@ class DamagedNodeFilesTest {
     assertThat(files)
         .filteredOn(file -> KINDS.stream().noneMatch(kind -> kind.matches(file)))
         .isEmpty();
+
+    assertThat(files).anyMatch(file -> file.endsWith("-delete/set-aside"));
 
     String manual = Files.readString(Path.of("../docs/files-on-disk.md"));
     assertThat(KINDS).allSatisfy(kind -> assertThat(manual).contains("`" + kind.name() + "`"));

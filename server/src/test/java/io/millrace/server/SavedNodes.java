@@ -102,6 +102,7 @@ final class SavedNodes {
       for (String value : List.of(run + " 1", "aborted", run + " 2")) {
         producer.beginTransaction();
         partitions().forEach(at -> producer.send(new ProducerRecord<>(TOPIC, at, null, value)));
+        producer.send(new ProducerRecord<>("gone", value));
         producer.flush();
         if (value.equals("aborted")) {
           producer.abortTransaction();
