@@ -18,11 +18,9 @@ import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.RecoveryNotes;
-import io.millrace.metadata.recovery.RecoveredState;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportLogs.InternalTopic;
 import io.millrace.protocol.Uuid;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +40,7 @@ final class RecoveredTopics {
   private static final int ENOUGH_CHANGES = 5_000;
 
   /** For a topic that may have been in use: only an operator should purge it. */
-  private static final Duration UNTIL_PURGED = Duration.ofDays(100 * 365);
+  private static final long UNTIL_PURGED = Long.MAX_VALUE;
 
   private final MetadataImage image;
   private final RecoveryNotes notes;
@@ -211,9 +209,8 @@ final class RecoveredTopics {
       }
     }
     changes.add(MetadataChange.delete(new RecordKey.Topic(topic.id())));
-    keepDeleted(
-        new DeletedTopicImage(
-            topic, configs, directories, nowMs, RecoveredState.GRACE_OF_DELETED_TOPICS.toMillis()));
+    // The deletion is only inferred, and the clock of a controller is not checked.
+    keepDeleted(new DeletedTopicImage(topic, configs, directories, nowMs, UNTIL_PURGED));
   }
 
   /** The lost quorum may have undeleted the topic, and changed its replicas after that. */
@@ -231,7 +228,7 @@ final class RecoveredTopics {
             || choices.stream()
                 .anyMatch(choice -> !reports.keySet().containsAll(choice.state().isr()));
     var topic = new TopicImage(old.id(), old.name(), choices.stream().map(Choice::state).toList());
-    long graceMs = Math.max(deleted.graceMs(), mayBeInUse ? UNTIL_PURGED.toMillis() : 0);
+    long graceMs = Math.max(deleted.graceMs(), mayBeInUse ? UNTIL_PURGED : 0);
     changes.add(
         MetadataChange.put(
             new DeletedTopicRecord(

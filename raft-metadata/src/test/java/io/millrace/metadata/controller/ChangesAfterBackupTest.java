@@ -87,11 +87,11 @@ class ChangesAfterBackupTest {
         row(
             "recreated",
             c -> c.topic("t#1", 1).log(1, "t#1", DELETED, 9).log(1, "t#2", OPEN, 5),
-            "t#1 deleted for 7 days; t#2 [1] led by 1"),
+            "t#1 deleted until purged; t#2 [1] led by 1"),
         row(
             "purged and recreated",
             c -> c.topic("t#1", 1).log(2, "t#2", OPEN, 0),
-            "t#1 deleted for 7 days; t#2 [2] led by 2"),
+            "t#1 deleted until purged; t#2 [2] led by 2"),
         row(
             "recreated twice",
             c ->
@@ -99,11 +99,11 @@ class ChangesAfterBackupTest {
                     .log(1, "t#1", DELETED, 9)
                     .log(1, "t#2", DELETED, 9)
                     .log(1, "t#3", OPEN, 5),
-            "t#1 deleted for 7 days; t#3 [1] led by 1"),
+            "t#1 deleted until purged; t#3 [1] led by 1"),
         row(
             "recreated and deleted",
             c -> c.topic("t#1", 1).log(1, "t#1", DELETED, 9).log(1, "t#2", DELETED, 5),
-            "t#1 deleted for 7 days"),
+            "t#1 deleted until purged"),
         row(
             "recreated while its broker was down",
             c ->
@@ -133,7 +133,7 @@ class ChangesAfterBackupTest {
                     .topic("t#2", 1)
                     .log(1, "t#1", OPEN, 9)
                     .log(1, "t#2", DELETED, 5),
-            "t#1 [1] led by 1; t#2 deleted for 7 days"),
+            "t#1 [1] led by 1; t#2 deleted until purged"),
         row(
             "nothing, but a broker has missed a deletion",
             c ->
