@@ -143,14 +143,14 @@ public interface LogManager {
   default void eraseKept(BiPredicate<Uuid, Integer> obsolete) {}
 
   /**
-   * Where the {@link #setAsideLogs} end, or {@link EpochEnd#UNKNOWN} for those that cannot be read.
+   * Where the {@link #setAsideLogs} end, or {@link EpochEnd#UNKNOWN} for those that cannot be read. Superseded logs are left out.
    * Blocks on the disk; any thread.
    */
   default Map<TopicPartitionId, EpochEnd> keptEnds() {
-    return keptEnds(topicId -> true);
+    return Map.of();
   }
 
-  /** As {@link #keptEnds()}, for some topics. */
+  /** As {@link #keptEnds()}, for some topics, and with their superseded logs. */
   @Internal
   default Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
     return Map.of();

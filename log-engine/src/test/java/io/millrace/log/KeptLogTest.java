@@ -120,9 +120,7 @@ class KeptLogTest {
     assertThat(fixture.manager.keptEnds().values()).containsExactly(new EpochEnd(epoch, 3));
 
     fixture.manager.keptEnds().keySet().forEach(fixture.manager::setAside);
-    assertThat(fixture.manager.keptEnds().keySet())
-        .singleElement()
-        .matches(id -> !id.topicId().equals(ID.topicId()));
+    assertThat(fixture.manager.keptEnds()).isEmpty();
     assertThat(fixture.disk.list(""))
         .contains("stray." + ID.topicId() + "." + ID.partition() + "-stray");
   }
@@ -189,12 +187,14 @@ class KeptLogTest {
   }
 
   @Test
-  void supersededLog_goesWithThePurgeOfItsTopic() throws IOException {
+  void supersededLog_outlivesThePurgeOfItsTopic_butNotItsOwn() throws IOException {
     LogFixture fixture = written();
     fixture.manager.setAside(ID);
     fixture.run();
 
     fixture.manager.eraseTopics(ID.topicId()::equals);
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    fixture.manager.eraseTopics(fixture.manager.setAsideLogs().get(0).id().topicId()::equals);
     fixture.clock.advanceMillis(fixture.config.fileDeleteDelayMs());
     fixture.run();
 
@@ -213,6 +213,22 @@ class KeptLogTest {
     assertThat(found.hasName()).isFalse();
     open(fixture, found.id());
     assertThat(fixture.values()).endsWith("b", "c");
+  }
+
+  @Test
+  void damagedLogWithoutANote_isNotCutOffWhenItIsRead() throws IOException {
+    LogFixture fixture = new LogFixture("segment.bytes", "100");
+    List.of("a", "b", "c", "d").forEach(fixture::append);
+    fixture.manager.shutdown();
+    fixture.run();
+    String stray = "stray." + ID.topicId() + "." + ID.partition() + "-stray";
+    fixture.disk.rename(ID.directoryName(), stray);
+    fixture.disk.cut(stray + "/00000000000000000000.log", 10);
+    fixture.reopenDirectory();
+
+    fixture.manager.keptEnds(topicId -> true);
+
+    assertThat(fixture.disk.list(stray)).contains("00000000000000000003.log");
   }
 
   @Test

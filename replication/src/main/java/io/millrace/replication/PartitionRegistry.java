@@ -286,15 +286,6 @@ public final class PartitionRegistry implements ImageListener {
     return answer;
   }
 
-  /**
-   * Looks at the logs on the registry's loop, which may wait for the disk, after the images
-   * received so far. Any thread.
-   */
-  @Internal
-  public <T> CompletableFuture<T> inspectLogs(Function<LogManager, T> inspection) {
-    return CompletableFuture.supplyAsync(() -> inspection.apply(logs), loop);
-  }
-
   /** All replicas of this broker; a view that changes. */
   public Collection<ReplicatedPartition> partitions() {
     return partitions.values();

@@ -51,7 +51,7 @@ final class ExpiryService implements NodeService {
             new DeletedTopicHandlers(
                     context.config(),
                     metadata,
-                    broker.registry(),
+                    broker.logs(), broker.registry(),
                     broker.brokers(),
                     context.clock())
                 .routes());

@@ -421,8 +421,12 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized CompletableFuture<Void> delete(TopicPartitionId id) {
     lost.remove(id);
-    Unopened damaged = unopened.remove(id);
+    Unopened damaged = unopened.get(id);
+    if (damaged != null && damaged.runtime().catalog().isDisputed(id)) {
+      return CompletableFuture.failedFuture(new LogStorageException(damaged.log().reason()));
+    }
     if (damaged != null) {
+      unopened.remove(id);
       return damaged.runtime().catalog().deleteUnopened(id);
     }
     SegmentedLog log = log(id);
@@ -502,10 +506,19 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
-  public synchronized Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+  public Map<TopicPartitionId, EpochEnd> keptEnds() {
+    return endsOf(log -> log.reason() != Reason.SUPERSEDED);
+  }
+
+  @Override
+  public Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+    return endsOf(log -> topics.test(log.id().topicId()));
+  }
+
+  private synchronized Map<TopicPartitionId, EpochEnd> endsOf(Predicate<KeptLog> wanted) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Served served : directories) {
-      served.runtime().catalog().keptEnds(topics).forEach(ends::putIfAbsent);
+      served.runtime().catalog().keptEnds(wanted).forEach(ends::putIfAbsent);
     }
     return ends;
   }
@@ -513,7 +526,7 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized void eraseKept(BiPredicate<Uuid, Integer> obsolete) {
     for (Served served : directories) {
-      served.runtime().catalog().kept().erase(obsolete, topicId -> false);
+      served.runtime().catalog().kept().erase(obsolete);
     }
   }
 
@@ -521,7 +534,7 @@ public final class DirectoryLogManager implements LogManager {
   public synchronized void eraseTopics(Predicate<Uuid> purged) {
     for (Served served : directories) {
       LogCatalog catalog = served.runtime().catalog();
-      catalog.kept().erase((topicId, partition) -> purged.test(topicId), purged);
+      catalog.kept().erase((topicId, partition) -> purged.test(topicId));
       if (!served.runtime().isOnline()) { // a full disk needs the space now
         for (SegmentedLog log : List.copyOf(catalog.logs())) {
           if (purged.test(log.id().topicId())) {

@@ -45,6 +45,9 @@ final class KeptLogs {
     /** Measured at the first listing. */
     volatile long bytes = -1;
 
+    /** Known after the log was read once. */
+    EpochEnd end = EpochEnd.UNKNOWN;
+
     Entry(KeptLog log, CompletableFuture<Void> closed) {
       this.log = log;
       this.closed = closed;
@@ -239,14 +242,25 @@ final class KeptLogs {
   }
 
   /** See {@link io.millrace.log.LogManager#keptEnds}. */
-  Map<TopicPartitionId, EpochEnd> ends(Predicate<Uuid> topics, HeapBudget producers) {
+  Map<TopicPartitionId, EpochEnd> ends(Predicate<KeptLog> wanted, HeapBudget producers) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Entry entry : entries.values()) {
-      if (topics.test(entry.log.id().topicId())) {
-        ends.put(entry.log.id(), endOf(entry.log, producers));
+      if (wanted.test(entry.log)) {
+        if (entry.end.equals(EpochEnd.UNKNOWN)) {
+          entry.end = endOf(entry.log, producers);
+        }
+        ends.put(entry.log.id(), entry.end);
       }
     }
     return ends;
+  }
+
+  /**
+   * The checkpoint entry with which a log is recovered. A note may be missing, so the indexes show
+   * too what was flushed; otherwise old damage would pass for a torn write, and cut off the log.
+   */
+  OffsetsCheckpoint.Entry entryOf(KeptLog log, TopicPartitionId id) throws IOException {
+    return log.entry(id).flushedTo(LogRecovery.indexedEnd(storage, log.directory()));
   }
 
   private EpochEnd endOf(KeptLog log, HeapBudget producers) {
@@ -258,7 +272,7 @@ final class KeptLogs {
               id,
               LogConfig.DEFAULT,
               false,
-              log.entry(id),
+              entryOf(log, id),
               0,
               clock.wallMillis())
           .findEnd(producers);
@@ -268,17 +282,10 @@ final class KeptLogs {
     }
   }
 
-  /**
-   * Removes the files of these partitions in the background.
-   *
-   * @param superseded also removes the superseded logs of these topics
-   */
-  void erase(BiPredicate<Uuid, Integer> obsolete, Predicate<Uuid> superseded) {
+  /** Removes the files of these partitions in the background. */
+  void erase(BiPredicate<Uuid, Integer> obsolete) {
     for (Entry entry : entries.values()) {
-      TopicPartitionId id = entry.log.id();
-      Uuid realId = entry.log.note().known().id().topicId();
-      if (obsolete.test(id.topicId(), id.partition())
-          || (entry.log.reason() == Reason.SUPERSEDED && superseded.test(realId))) {
+      if (obsolete.test(entry.log.id().topicId(), entry.log.id().partition())) {
         remove(entry.log);
         entry.closed.thenRun(() -> eraser.eraseKept(entry.log));
       }

@@ -92,8 +92,8 @@ final class LogCatalog {
     this.kept = new KeptLogs(storage, clock, disk, eraser);
   }
 
-  Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
-    return kept.ends(topics, producerBudget);
+  Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<KeptLog> wanted) {
+    return kept.ends(wanted, producerBudget);
   }
 
   KeptLogs kept() {
@@ -123,6 +123,19 @@ final class LogCatalog {
   boolean isMissing(TopicPartitionId id) {
     try {
       return !storage.exists(id.directoryName());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Whether the directory of a log that could not be opened names another topic than this one. */
+  boolean isDisputed(TopicPartitionId id) {
+    try {
+      TopicPartitionId named =
+          logs.containsKey(id.directoryName()) || !storage.isDirectory(id.directoryName())
+              ? null
+              : PartitionMetadata.read(storage, id.directoryName());
+      return named != null && !named.equals(id);
     } catch (IOException e) {
       return false;
     }
@@ -565,6 +578,10 @@ final class LogCatalog {
    */
   void keepUnopened(OffsetsCheckpoint.Entry known, Reason reason) {
     String name = known.id().directoryName();
+    if (isDisputed(known.id())) {
+      throw new LogStorageException(
+          "log " + path(name) + " may belong to either of two topics; see the log of the start");
+    }
     releaseJournal(name);
     try {
       if (logs.get(name) == null && storage.exists(name)) {
@@ -587,9 +604,9 @@ final class LogCatalog {
     if (occupant != Occupant.NOBODY) {
       moveAway(name, id);
     }
-    OffsetsCheckpoint.Entry known = aside.entry(id);
-    checkpointer.remember(known);
     try {
+      OffsetsCheckpoint.Entry known = kept.entryOf(aside, id);
+      checkpointer.remember(known);
       if (known.logStart() > 0) { // or a crash would bring back the records before it
         checkpointer.writeEntry(known);
       }

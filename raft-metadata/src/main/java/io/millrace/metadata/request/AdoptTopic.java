@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A deleted topic keeps its replicas and configs. For any other, each partition continues with
  * its newest log, and nothing expires.
  *
- * @param logs by partition and broker; an epoch below 0 stands for an empty or unreadable log
+ * @param logs by partition and broker; an offset below 0 stands for an unreadable log, which may be the newest
  * @param hasNewId whether the logs were superseded. No client knows the offsets of this id, so a
  *     partition without a log can start empty; otherwise it is lost
  * @param replace as in {@link UndeleteTopic}
@@ -36,8 +36,8 @@ public record AdoptTopic(
     boolean hasNewId,
     @Nullable GracePeriod replace)
     implements ControllerRequest<UndeleteTopic.Response> {
-  private static final Map<String, String> NO_RETENTION =
-      Map.of("retention.ms", "-1", "retention.bytes", "-1");
+  private static final Map<String, String> KEEP_RECORDS =
+      Map.of("retention.ms", "-1", "retention.bytes", "-1", "cleanup.policy", "delete");
 
   @Override
   public boolean waitsForBrokers() {
@@ -88,12 +88,15 @@ public record AdoptTopic(
       var state =
           new PartitionImage(
               index, replicas, isr, PartitionImage.NO_LEADER, Math.max(0, newest.epoch()), 0);
-      partitions.add(hasNewId || logs.containsKey(index) ? state : state.asLost(isr));
+      boolean mayLackRecords =
+          ends.values().stream().anyMatch(end -> end.offset() < 0)
+              || !(hasNewId || logs.containsKey(index));
+      partitions.add(mayLackRecords ? state.asLost(isr) : state);
     }
     Map<Integer, Uuid> directories = new HashMap<>();
     image.cluster().brokers().values().forEach(one -> directories.put(one.id(), one.directory()));
     return new DeletedTopicImage(
-        new TopicImage(id, name, partitions), NO_RETENTION, directories, 0, 0);
+        new TopicImage(id, name, partitions), KEEP_RECORDS, directories, 0, 0);
   }
 
   private ControlDecision<UndeleteTopic.Response> refuse(String why) {

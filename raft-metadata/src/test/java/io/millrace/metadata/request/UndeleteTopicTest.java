@@ -97,15 +97,15 @@ class UndeleteTopicTest {
   }
 
   @Test
-  void adoptedTopic_continuesWithItsNewestLogs_andWaitsForAMissingOne() {
+  void adoptedTopic_continuesWithItsNewestLogs_andWaitsForMissingAndUnreadableOnes() {
     Uuid id = new Uuid(4, 4);
     var logs =
         Map.of(
-            0, Map.of(1, new LogEnd(3, 90), 2, new LogEnd(4, 80), 3, new LogEnd(-1, -1)),
-            2, Map.of(3, new LogEnd(0, 5)));
+            0, Map.of(1, new LogEnd(3, 90), 2, new LogEnd(4, 80), 3, LogEnd.EMPTY),
+            2, Map.of(2, new LogEnd(-1, -1), 3, new LogEnd(0, 5)));
     AdoptTopic adopt = new AdoptTopic(id, "orders", logs, false, null);
 
-    assertThat(run(adopt).incomplete()).containsExactly(1);
+    assertThat(run(adopt).incomplete()).containsExactly(1, 2);
 
     PartitionImage first = Objects.requireNonNull(image.topics().partition(id, 0));
     assertThat(first.replicas()).containsExactly(1, 2, 3);
@@ -113,6 +113,7 @@ class UndeleteTopicTest {
     assertThat(first.leaderEpoch()).isGreaterThan(4);
     assertThat(Objects.requireNonNull(image.topics().partition(id, 1)).lost()).isTrue();
     assertThat(image.configs().get(ConfigResource.topic("orders"), "retention.ms")).isEqualTo("-1");
+    assertThat(image.configs().get(ConfigResource.topic("orders"), "cleanup.policy")).isEqualTo("delete");
     assertThat(run(adopt).result()).as("repeated").isEqualTo(Result.OK);
     assertThat(run(new PurgeUnknownTopics(List.of(id))).isOk()).as("a late purge").isFalse();
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.log.LogManager;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.DeletedTopicImage;
@@ -49,6 +50,8 @@ public final class DeletedTopicHandlers {
   /** Longer, because the brokers read the logs. */
   private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(20);
 
+  private static final Result DELETION_DISABLED = Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
+
   private final MetadataClient metadata;
   private final ControllerCalls controller;
   private final PartitionRegistry registry;
@@ -60,6 +63,7 @@ public final class DeletedTopicHandlers {
   public DeletedTopicHandlers(
       NodeConfig config,
       MetadataClient metadata,
+      LogManager logs,
       PartitionRegistry registry,
       BrokerDialer brokers,
       Clock clock) {
@@ -67,7 +71,7 @@ public final class DeletedTopicHandlers {
     this.controller = new ControllerCalls(metadata);
     this.registry = registry;
     this.brokers = brokers;
-    this.ownLogs = new KeptLogsHandler(registry, metadata::image);
+    this.ownLogs = new KeptLogsHandler(logs, registry, metadata::image);
     this.clock = clock;
     this.deleteEnabled = config.topics().deleteEnabled();
   }
@@ -134,7 +138,7 @@ public final class DeletedTopicHandlers {
       return forbidden;
     }
     if (request.replace() && !deleteEnabled) {
-      return Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
+      return DELETION_DISABLED;
     }
     if (name.equals(request.topic())) {
       return null;
@@ -221,7 +225,9 @@ public final class DeletedTopicHandlers {
         .thenCompose(
             survey -> {
               if (isListed(survey, request.topic(), id)) {
-                return send(context, new PurgeUnknownTopics(List.of(id)), request);
+                return deleteEnabled
+                    ? send(context, new PurgeUnknownTopics(List.of(id)), request)
+                    : CompletableFuture.completedFuture(purged(DELETION_DISABLED));
               }
               var topics = metadata.image().topics();
               boolean isUnknown = !topics.isKept(id) && !topics.isPurged(id);

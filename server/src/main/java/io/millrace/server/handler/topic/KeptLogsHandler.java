@@ -1,5 +1,7 @@
 package io.millrace.server.handler.topic;
 
+import java.util.concurrent.Executor;
+import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.SetAsideLog;
@@ -18,26 +20,39 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tells which logs this broker has set aside. Any thread; reads the disks on another. */
-record KeptLogsHandler(PartitionRegistry registry, Supplier<MetadataImage> image) {
+final class KeptLogsHandler {
+  private static final int MAX_WAITING = 64;
+
+  private final LogManager logs;
+  private final PartitionRegistry registry;
+  private final Supplier<MetadataImage> image;
+  private final Executor thread = new IdleThreadExecutor("kept-logs", 1, MAX_WAITING);
+
+  KeptLogsHandler(LogManager logs, PartitionRegistry registry, Supplier<MetadataImage> image) {
+    this.logs = logs;
+    this.registry = registry;
+    this.image = image;
+  }
 
   /**
    * @param topicId one topic, with the ends of its logs; or zero for all topics without them
    */
   CompletableFuture<DescribeKeptLogsResponse> describe(Uuid topicId) {
-    return registry.inspectLogs(logs -> describe(logs, topicId));
+    return registry.settled().thenApplyAsync(done -> read(topicId), thread);
   }
 
-  private DescribeKeptLogsResponse describe(LogManager logs, Uuid topicId) {
+  private DescribeKeptLogsResponse read(Uuid topicId) {
     TopicsImage topics = image.get().topics();
     boolean all = topicId.equals(Uuid.ZERO);
     Predicate<Uuid> wanted = all ? id -> topics.topic(id) == null : topicId::equals;
-    Map<TopicPartitionId, EpochEnd> ends = all ? Map.of() : logs.keptEnds(wanted);
+    // The open logs first, so that a log which is closed meanwhile is not missed.
     List<Uuid> open =
         Stream.concat(logs.logs().stream().map(log -> log.id()), logs.unopenedLogs().stream())
             .map(TopicPartitionId::topicId)
             .filter(wanted)
             .distinct()
             .toList();
+    Map<TopicPartitionId, EpochEnd> ends = all ? Map.of() : logs.keptEnds(wanted);
     return DescribeKeptLogsResponse.builder()
         .allDisksOnline(logs.offlineDirectories().isEmpty())
         .openTopics(open)
