@@ -143,8 +143,8 @@ public interface LogManager {
   default void eraseKept(BiPredicate<Uuid, Integer> obsolete) {}
 
   /**
-   * Where the {@link #setAsideLogs} end, or {@link EpochEnd#UNKNOWN} for those that cannot be read. Superseded logs are left out.
-   * Blocks on the disk; any thread.
+   * Where the {@link #setAsideLogs} end, or {@link EpochEnd#UNKNOWN} for those that cannot be read.
+   * Superseded logs are left out. Blocks on the disk; any thread.
    */
   default Map<TopicPartitionId, EpochEnd> keptEnds() {
     return Map.of();

@@ -51,7 +51,8 @@ final class ExpiryService implements NodeService {
             new DeletedTopicHandlers(
                     context.config(),
                     metadata,
-                    broker.logs(), broker.registry(),
+                    broker.logs(),
+                    broker.registry(),
                     broker.brokers(),
                     context.clock())
                 .routes());

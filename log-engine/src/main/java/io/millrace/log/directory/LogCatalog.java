@@ -26,7 +26,6 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import io.millrace.log.tail.TailCache;
-import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

@@ -57,7 +57,18 @@ public record PartitionImage(
       List<Integer> eligible,
       List<Integer> wiped,
       RemoteLog remote) {
-    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, reassignment, eligible, wiped, remote, false);
+    this(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        reassignment,
+        eligible,
+        wiped,
+        remote,
+        false);
   }
 
   /** A partition that is not tiered. */
@@ -283,8 +294,17 @@ public record PartitionImage(
   @Internal
   public PartitionImage asLost(List<Integer> bestCopies) {
     return new PartitionImage(
-        partition, replicas, bestCopies, NO_LEADER, hasLeader() ? leaderEpoch + 1 : leaderEpoch,
-        partitionEpoch + 1, reassignment, List.of(), wiped, remote, true);
+        partition,
+        replicas,
+        bestCopies,
+        NO_LEADER,
+        hasLeader() ? leaderEpoch + 1 : leaderEpoch,
+        partitionEpoch + 1,
+        reassignment,
+        List.of(),
+        wiped,
+        remote,
+        true);
   }
 
   public PartitionImage withRemote(RemoteLog newRemote) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A deleted topic keeps its replicas and configs. For any other, each partition continues with
  * its newest log, and nothing expires.
  *
- * @param logs by partition and broker; an offset below 0 stands for an unreadable log, which may be the newest
+ * @param logs by partition and broker; an offset below 0 stands for an unreadable log, which may be
+ *     the newest
  * @param hasNewId whether the logs were superseded. No client knows the offsets of this id, so a
  *     partition without a log can start empty; otherwise it is lost
  * @param replace as in {@link UndeleteTopic}

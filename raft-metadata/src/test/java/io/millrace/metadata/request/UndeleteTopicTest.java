@@ -113,7 +113,8 @@ class UndeleteTopicTest {
     assertThat(first.leaderEpoch()).isGreaterThan(4);
     assertThat(Objects.requireNonNull(image.topics().partition(id, 1)).lost()).isTrue();
     assertThat(image.configs().get(ConfigResource.topic("orders"), "retention.ms")).isEqualTo("-1");
-    assertThat(image.configs().get(ConfigResource.topic("orders"), "cleanup.policy")).isEqualTo("delete");
+    assertThat(image.configs().get(ConfigResource.topic("orders"), "cleanup.policy"))
+        .isEqualTo("delete");
     assertThat(run(adopt).result()).as("repeated").isEqualTo(Result.OK);
     assertThat(run(new PurgeUnknownTopics(List.of(id))).isOk()).as("a late purge").isFalse();
   }

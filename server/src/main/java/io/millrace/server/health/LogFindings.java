@@ -1,19 +1,19 @@
 package io.millrace.server.health;
 
-import io.millrace.log.LogDirectory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
 import io.millrace.health.Finding;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicsImage;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.millrace.server.handler.topic;
 
-import io.millrace.log.LogManager;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
+import io.millrace.log.LogManager;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.AdoptTopic;
@@ -50,7 +50,8 @@ public final class DeletedTopicHandlers {
   /** Longer, because the brokers read the logs. */
   private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Result DELETION_DISABLED = Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
+  private static final Result DELETION_DISABLED =
+      Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
 
   private final MetadataClient metadata;
   private final ControllerCalls controller;

@@ -1,6 +1,5 @@
 package io.millrace.server.handler.topic;
 
-import java.util.concurrent.Executor;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
@@ -15,6 +14,7 @@ import io.millrace.replication.PartitionRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
