@@ -51,18 +51,20 @@ final class NodeStart {
     if (config.quorum().broker()) {
       DataDirectories logs = directories.ofLogs();
       MetadataClient metadata = quorum.metadata().client();
-      services.start(new RestoreCheck(context.nodeId(), logs, quorum));
+      var restore = services.start(new RestoreCheck(context.nodeId(), logs, quorum));
       var objects = services.start(new ObjectStoreService(context, metadata));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();
       services.start(new RecoveryCheck(context, logs, broker.runtime().logs(), quorum));
+      restore.compareMarks();
       services.start(new ExpiryService(context, broker, logs, metadata));
       services.start(
           new BackupService(
               context, objects.store(), broker.runtime(), listeners.server().budgets()));
       services.start(new HealthService(context, quorum.metadata(), broker.runtime()));
       services.start(new RegistrationService(context, listeners, logs, quorum, broker, clusterId));
+      services.start(new MarkService(context, logs, broker.runtime().logs(), metadata));
     } else {
       quorum.join();
       services.start(new HealthService(context, quorum.metadata(), null));

@@ -7,20 +7,28 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.Uuid;
+import io.millrace.server.history.MarkFile;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a broker whose logs were restored from an older backup from registering while it could be
- * elected. A clean stop leaves the broker's registration beside the logs. If the metadata have a
- * later one, the broker has run since. See docs/design/replication.md.
+ * Keeps a broker whose logs were restored from an older backup or snapshot from registering while
+ * it could be elected. Such a directory has a lower mark than the metadata ({@link MarkService}).
+ *
+ * <p>Release 1.1.0 has no marks, so a clean stop also leaves the broker's registration beside the
+ * logs. If the metadata have a later one, the broker has run since. See docs/design/replication.md.
  */
 final class RestoreCheck implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
@@ -63,19 +71,67 @@ final class RestoreCheck implements NodeService {
         "the logs are older than the last run of this broker, as after a restore, epochOfLogs={} lastEpoch={}",
         stored.epoch(),
         registered.epoch());
-    quorum.await(
-        ImageWait.until(metadata, image -> electablePartition(image) == null),
-        "other brokers to take over partitions such as "
-            + electablePartition(metadata.image())
-            + ", because this node's logs are from an older backup. Start them; if a partition stays without a leader, see 'millrace leaders elect --help'. To use the backup and risk newer records, delete "
-            + files().get(0)
-            + " and restart");
+    awaitOtherLeaders();
   }
 
-  private @Nullable String electablePartition(MetadataImage image) {
+  /**
+   * Call it after a controller has answered, and before the registration. The logs may be open, so
+   * their recovery need not wait for the quorum.
+   */
+  void compareMarks() throws InterruptedException {
+    Map<Uuid, Long> stored = quorum.image().cluster().marksOf(nodeId);
+    for (Path directory : directories.paths()) {
+      Long expected = stored.get(directories.idOf(directory));
+      OptionalLong found = MarkFile.read(directory);
+      if (expected != null
+          && found.isPresent()
+          && found.getAsLong() < expected
+          && !quorum.metadata().isFromBeforeRecovery(expected)) { // see RecoveryCheck
+        LOG.warn(
+            "a directory is older than this broker has left it, as after a restore, directory={} mark={} lastMark={}",
+            directory,
+            found.getAsLong(),
+            expected);
+        awaitOtherLeaders();
+        return;
+      }
+    }
+  }
+
+  /** Replicated partitions come first, so that the override for an only copy does not risk them. */
+  private void awaitOtherLeaders() throws InterruptedException {
+    awaitNotElectable(
+        state -> state.replicas().size() > 1,
+        "other brokers to take over partitions such as %s, because this node's logs are from an older backup or snapshot. Start them; if a partition stays without a leader, see 'millrace leaders elect --help'. To use these logs and risk newer records, delete %s and restart");
+    awaitNotElectable(
+        state -> state.replicas().size() == 1 && !state.lost(),
+        "your decision, because this node's logs are from an older backup or snapshot, and it has the only copy of partitions such as %s. Stop it and put the newest files back. To give up newer records and use their offsets again, delete %s and restart");
+  }
+
+  private void awaitNotElectable(Predicate<PartitionImage> among, String forWhat)
+      throws InterruptedException {
+    String example = electablePartition(quorum.image(), among);
+    if (example == null) {
+      return;
+    }
+    String evidence =
+        Stream.concat(
+                directories.paths().stream().map(path -> path.resolve(MarkFile.NAME)),
+                files().stream())
+            .filter(Files::exists)
+            .map(Path::toString)
+            .collect(Collectors.joining(" and "));
+    quorum.await(
+        ImageWait.until(
+            quorum.metadata().client(), image -> electablePartition(image, among) == null),
+        forWhat.formatted(example, evidence));
+  }
+
+  private @Nullable String electablePartition(
+      MetadataImage image, Predicate<PartitionImage> among) {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
-        if (state.replicas().size() > 1 && isElectable(image, state)) {
+        if (among.test(state) && isElectable(image, state)) {
           return topic.name() + "-" + state.partition();
         }
       }

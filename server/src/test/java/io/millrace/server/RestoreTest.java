@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.history.MarkFile;
+import io.millrace.testing.FileTrees;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -19,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +34,10 @@ class RestoreTest {
   private final List<CompletableFuture<Node>> nodes = new ArrayList<>();
   private Properties first;
   private Node controller;
+  private Node two;
+  private Node three;
+  private volatile String waitingFor = "";
+  private volatile CompletableFuture<Void> undone = new CompletableFuture<>();
 
   @AfterEach
   void stopAll() {
@@ -40,27 +48,15 @@ class RestoreTest {
     }
   }
 
-  /** Without the file of the clean stop, the backup looks like a snapshot of a running node. */
+  /** Without marks, as with release 1.1.0. A snapshot also lacks the file of the clean stop. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void restoredLastInSyncReplica_copiesTheNewerRecords(boolean snapshot) throws Exception {
-    first = TestNodes.single(directory.resolve("1"));
-    controller = TestNodes.start(first);
-    nodes.add(CompletableFuture.completedFuture(controller));
-    Node two = TestNodes.await(start(2, "2"));
-    Node three = TestNodes.await(start(3, "3"));
-    try (Admin admin = Admin.create(client())) {
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic("t", Map.of(0, List.of(2, 3)))
-                      .configs(Map.of("min.insync.replicas", "2"))))
-          .all()
-          .get();
-    }
+    startWithReplicas(2, 3);
     send();
     two.close();
-    copy(directory.resolve("2"), directory.resolve("backup"));
+    FileTrees.copy(directory.resolve("2"), directory.resolve("backup"));
+    Files.delete(markOf("backup"));
     two = TestNodes.await(start(2, "2"));
     send();
     send();
@@ -83,6 +79,90 @@ class RestoreTest {
     assertThat(send()).isEqualTo(3);
   }
 
+  @Test
+  void snapshotOfTheLastRun_thatStartsFirst_waitsForTheNewerReplica() throws Exception {
+    startWithReplicas(2, 3);
+    send();
+    takeSnapshot();
+    send();
+    send();
+    three.close();
+    two.close();
+    TestNodes.awaitTrue(() -> state().isr().equals(List.of(2)));
+
+    CompletableFuture<Node> restored = start(2, "backup");
+    awaitWaiting(restored, "other brokers to take over partitions such as t-0");
+    assertThat(state().hasLeader()).isFalse();
+
+    TestNodes.await(start(3, "3"));
+    TestNodes.await(restored);
+    assertThat(send()).isEqualTo(3);
+  }
+
+  @Test
+  void snapshotOfTheOnlyCopy_waitsForTheOperator_butACrashDoesNot() throws Exception {
+    startWithReplicas(2);
+    send();
+    takeSnapshot();
+    send();
+    TestNodes.await(two.kill());
+    two = TestNodes.await(start(2, "2"));
+    assertThat(send()).isEqualTo(2);
+    TestNodes.await(two.kill());
+
+    for (int attempt = 0; attempt < 2; attempt++) { // a restart is not the operator's decision
+      CompletableFuture<Node> restored = start(2, "backup");
+      awaitWaiting(restored, "the only copy of partitions such as t-0");
+      assertThat(waitingFor).contains("delete " + markOf("backup"));
+      undone = new CompletableFuture<>();
+      restored.cancel(false);
+      TestNodes.await(undone);
+    }
+
+    Files.delete(markOf("backup"));
+    TestNodes.await(start(2, "backup"));
+    assertThat(send()).isEqualTo(1);
+  }
+
+  private void startWithReplicas(Integer... replicas) throws Exception {
+    first = TestNodes.single(directory.resolve("1"));
+    controller = TestNodes.start(first);
+    nodes.add(CompletableFuture.completedFuture(controller));
+    two = TestNodes.await(start(2, "2"));
+    three = replicas.length > 1 ? TestNodes.await(start(3, "3")) : null;
+    try (Admin admin = Admin.create(client())) {
+      admin
+          .createTopics(
+              List.of(
+                  new NewTopic("t", Map.of(0, List.of(replicas)))
+                      .configs(Map.of("min.insync.replicas", "" + replicas.length))))
+          .all()
+          .get();
+    }
+  }
+
+  /** Copies the files of node 2 while it runs, again if a temporary file has gone meanwhile. */
+  private void takeSnapshot() {
+    TestNodes.awaitTrue(
+        () -> {
+          try {
+            FileTrees.copy(directory.resolve("2"), directory.resolve("backup"));
+            return Files.exists(markOf("backup"));
+          } catch (IOException | UncheckedIOException e) {
+            return false;
+          }
+        });
+  }
+
+  private Path markOf(String data) {
+    return directory.resolve(data).resolve(MarkFile.NAME);
+  }
+
+  private void awaitWaiting(CompletableFuture<Node> start, String forWhat) {
+    TestNodes.awaitTrue(() -> start.isDone() || waitingFor.contains(forWhat));
+    assertThat(start).isNotDone();
+  }
+
   private CompletableFuture<Node> start(int id, String data) {
     Properties properties = (Properties) first.clone();
     properties.putAll(
@@ -97,7 +177,20 @@ class RestoreTest {
             directory.resolve(data).toString(),
             "replica.lag.time.max.ms",
             "1500"));
-    nodes.add(Node.start(NodeConfig.from(properties)));
+    waitingFor = "";
+    NodeProgress progress =
+        new NodeProgress() {
+          @Override
+          public void waiting(String forWhat) {
+            waitingFor = forWhat;
+          }
+
+          @Override
+          public void undone() {
+            undone.complete(null);
+          }
+        };
+    nodes.add(Node.start(NodeConfig.from(properties), progress));
     return nodes.get(nodes.size() - 1);
   }
 
@@ -111,18 +204,10 @@ class RestoreTest {
 
   /** Returns the offset of the record. */
   private long send() throws Exception {
-    TestNodes.awaitTrue(() -> state().isr().size() == 2);
+    TestNodes.awaitTrue(() -> state().isr().size() == state().replicas().size());
     try (var producer =
         new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
       return producer.send(new ProducerRecord<>("t", "v")).get().offset();
-    }
-  }
-
-  private static void copy(Path from, Path to) throws Exception {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
     }
   }
 }

@@ -416,7 +416,7 @@ final class BatchWriter {
     int rankInHistory(String key, MetadataChange change) {
       String operation = Objects.requireNonNull(origins.get(key)).name();
       if (History.isRoutine(operation)) {
-        return History.isUpload(operation) ? 3 : 2;
+        return History.isProgress(operation) ? 3 : 2;
       }
       return change.key() instanceof RecordKey.Topic ? 0 : 1;
     }

@@ -35,6 +35,7 @@ final class ChangeAudit {
           RecordKey.BrokerStorage.class,
           RecordKey.BrokerMembership.class,
           RecordKey.BrokerSlowness.class,
+          RecordKey.BrokerMarks.class,
           RecordKey.Partition.class,
           RecordKey.ProducerIds.class);
 

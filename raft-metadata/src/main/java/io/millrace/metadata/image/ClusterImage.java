@@ -1,6 +1,8 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.Uuid;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,11 +10,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId null until the first controller has written it
  * @param brokers by node id
+ * @param marks by node id and directory id; a directory with a lower mark has gone back in time
  */
 public record ClusterImage(
-    @Nullable String clusterId, PersistentMap<Integer, BrokerImage> brokers) {
+    @Nullable String clusterId,
+    PersistentMap<Integer, BrokerImage> brokers,
+    @Internal PersistentMap<Integer, Map<Uuid, Long>> marks) {
 
   public static final ClusterImage EMPTY = new ClusterImage(null, PersistentMap.empty());
+
+  /** A cluster whose brokers have reported no marks. */
+  public ClusterImage(@Nullable String clusterId, PersistentMap<Integer, BrokerImage> brokers) {
+    this(clusterId, brokers, PersistentMap.empty());
+  }
+
+  /** The marks that a broker has reported last, by directory id. */
+  @Internal
+  public Map<Uuid, Long> marksOf(int id) {
+    Map<Uuid, Long> reported = marks.get(id);
+    return reported == null ? Map.of() : reported;
+  }
 
   /** The broker of an id, fenced or not, or null. */
   public @Nullable BrokerImage broker(int id) {

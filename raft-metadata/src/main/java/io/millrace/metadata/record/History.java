@@ -2,6 +2,7 @@ package io.millrace.metadata.record;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.millrace.api.Internal;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvEntry;
@@ -51,6 +52,14 @@ public final class History {
   }
 
   /**
+   * Whether an operation only records that data was written, so the history hides it by default.
+   */
+  @Internal
+  public static boolean isProgress(String operation) {
+    return isUpload(operation) || operation.equals("ReportMarks");
+  }
+
+  /**
    * An entry without the changes of some operations. Its omitted changes are taken to be like the
    * last listed one, because the controller lists routine work last.
    */
@@ -68,7 +77,7 @@ public final class History {
 
   /** Whether brokers ask for an operation all the time, so that it would displace all others. */
   public static boolean isRoutine(String operation) {
-    return isUpload(operation)
+    return isProgress(operation)
         || operation.equals("AlterPartition")
         || operation.equals("AllocateProducerIds");
   }

@@ -43,6 +43,7 @@ public final class ImageReplay {
   private final boolean fromScratch;
   private @Nullable String clusterId;
   private PersistentMap<Integer, BrokerImage> brokers;
+  private PersistentMap<Integer, Map<Uuid, Long>> marks;
   private CredentialsImage credentials;
   private AclsImage acls;
   private PersistentMap<String, Link> links;
@@ -62,6 +63,7 @@ public final class ImageReplay {
     this.fromScratch = fromScratch;
     this.clusterId = start.cluster().clusterId();
     this.brokers = start.cluster().brokers();
+    this.marks = start.cluster().marks();
     this.credentials = start.credentials();
     this.acls = start.acls();
     this.links = start.links().byName();
@@ -162,6 +164,8 @@ public final class ImageReplay {
       }
       touchedBrokers.add(reported.id());
       brokers = brokers.with(reported.id(), broker.withStorage(reported.storage()));
+    } else if (record instanceof MetadataRecord.BrokerMarksRecord reported) {
+      marks = marks.with(reported.id(), reported.marks());
     } else if (record instanceof MetadataRecord.BrokerSlownessRecord slow) {
       setSlowMark(slow.id(), slow.mark(), revision);
     } else if (record instanceof MetadataRecord.BrokerMembershipRecord changed) {
@@ -245,6 +249,8 @@ public final class ImageReplay {
         touchedBrokers.add(storage.id());
         brokers = brokers.with(storage.id(), broker.withStorage(BrokerStorage.WELL));
       }
+    } else if (key instanceof RecordKey.BrokerMarks broker) {
+      marks = marks.without(broker.id());
     } else if (key instanceof RecordKey.BrokerSlowness slow) {
       setSlowMark(slow.id(), null, Long.MAX_VALUE);
     } else if (key instanceof RecordKey.BrokerMembership membership) {
@@ -274,7 +280,7 @@ public final class ImageReplay {
     return new MetadataImage(
         revision,
         term,
-        new ClusterImage(clusterId, brokers),
+        new ClusterImage(clusterId, brokers, marks),
         topics,
         configs,
         nextProducerId,

@@ -18,6 +18,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.sasl.ScramCredential;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** An entry of the metadata store: a {@link RecordKey} and a protobuf value. */
@@ -89,6 +90,24 @@ public sealed interface MetadataRecord {
     @Override
     public RecordKey key() {
       return new RecordKey.BrokerSlowness(id);
+    }
+  }
+
+  /** See {@link io.millrace.metadata.request.ReportMarks}. */
+  @Internal
+  record BrokerMarksRecord(int id, Map<Uuid, Long> marks) implements MetadataRecord {
+    public BrokerMarksRecord {
+      marks = Map.copyOf(marks);
+    }
+
+    @Override
+    public RecordKey key() {
+      return new RecordKey.BrokerMarks(id);
+    }
+
+    @Override
+    public ByteString value() {
+      return MarkValues.encode(marks);
     }
   }
 

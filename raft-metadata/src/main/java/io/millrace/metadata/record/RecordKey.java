@@ -74,6 +74,15 @@ public sealed interface RecordKey {
     }
   }
 
+  /** The marks of a broker's data directories. */
+  @Internal
+  record BrokerMarks(int id) implements RecordKey {
+    @Override
+    public String text() {
+      return "/brokers/" + id + "/marks";
+    }
+  }
+
   /** A key whose value contains secrets. */
   sealed interface Credential extends RecordKey {}
 
@@ -233,6 +242,7 @@ public sealed interface RecordKey {
       case "state" -> new BrokerState(id);
       case "storage" -> new BrokerStorage(id);
       case "membership" -> new BrokerMembership(id);
+      case "marks" -> new BrokerMarks(id);
       case "slowness" -> new BrokerSlowness(id);
       default -> null;
     };

@@ -103,6 +103,9 @@ public final class RecordValues {
     if (key instanceof RecordKey.BrokerStorage broker) {
       return new BrokerStorageRecord(broker.id(), storage(BrokerStorageValue.parseFrom(value)));
     }
+    if (key instanceof RecordKey.BrokerMarks broker) {
+      return new MetadataRecord.BrokerMarksRecord(broker.id(), MarkValues.decode(value));
+    }
     if (key instanceof RecordKey.BrokerSlowness broker) {
       return new BrokerSlownessRecord(broker.id(), slowMark(BrokerSlownessValue.parseFrom(value)));
     }

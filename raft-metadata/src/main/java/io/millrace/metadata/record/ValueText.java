@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.millrace.metadata.record.proto.BrokerMarksValue;
 import io.millrace.metadata.record.proto.BrokerMembershipValue;
 import io.millrace.metadata.record.proto.BrokerSlownessValue;
 import io.millrace.metadata.record.proto.BrokerStateValue;
@@ -109,6 +110,8 @@ public final class ValueText {
         return BrokerStorageValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.BrokerMembership) {
         return BrokerMembershipValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.BrokerMarks) {
+        return BrokerMarksValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.BrokerSlowness) {
         return BrokerSlownessValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.Config) {

@@ -151,7 +151,7 @@ public record ReadMetadata(String prefix, long historyAfter, String from, boolea
     List<HistoryValue> revisions = History.after(store, historyAfter);
     Map<Uuid, String> deleted = History.deletedTopics(revisions);
     for (HistoryValue whole : revisions) {
-      HistoryValue revision = withUploads ? whole : History.without(whole, History::isUpload);
+      HistoryValue revision = withUploads ? whole : History.without(whole, History::isProgress);
       for (HistoryChangeValue change : revision.getChangesList()) {
         String key = readable(image, deleted, change.getKey());
         if (key.startsWith(prefix)) {

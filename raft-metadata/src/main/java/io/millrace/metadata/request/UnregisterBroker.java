@@ -42,6 +42,7 @@ public record UnregisterBroker(int brokerId) implements ControllerRequest<Result
     changes.add(MetadataChange.delete(new RecordKey.BrokerStorage(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.BrokerMembership(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.BrokerSlowness(brokerId)));
+    changes.add(MetadataChange.delete(new RecordKey.BrokerMarks(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.Broker(brokerId)));
     // These configs applied to this broker, not to a later one with the same id.
     ConfigResource resource = ConfigResource.broker(brokerId);

@@ -1,6 +1,7 @@
 /**
- * Keeps a broker's position in the history of the metadata beside its logs, so that it notices
- * after a restart that the metadata have gone back in time. A background thread writes the files.
+ * Files beside a broker's logs by which it notices after a restart that something has gone back in
+ * time: its position in the history of the metadata, and the mark of each directory. Background
+ * threads write the files.
  */
 @NullMarked
 package io.millrace.server.history;

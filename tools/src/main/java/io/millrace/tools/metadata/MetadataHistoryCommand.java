@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
           + " after",
       "",
       "The cluster keeps the last 10,000 revisions, and about as many older changes of people.",
-      "Uploads to the object store are shown only by 'millrace metadata watch'."
+      "Uploads and the marks of directories are shown only by 'millrace metadata watch'."
     })
 final class MetadataHistoryCommand implements Callable<Integer> {
 
