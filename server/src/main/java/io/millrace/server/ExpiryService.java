@@ -7,7 +7,7 @@ import io.millrace.replication.BrokerSettings;
 import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.clock.ClockRoutes;
 import io.millrace.server.clock.ClockWatch;
-import io.millrace.server.handler.topic.DeletedTopicHandlers;
+import io.millrace.server.handler.deleted.DeletedTopicHandlers;
 import io.millrace.server.metrics.Metric;
 
 /**

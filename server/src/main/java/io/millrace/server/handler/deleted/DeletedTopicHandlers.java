@@ -1,4 +1,4 @@
-package io.millrace.server.handler.topic;
+package io.millrace.server.handler.deleted;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;

@@ -1,4 +1,4 @@
-package io.millrace.server.handler.topic;
+package io.millrace.server.handler.deleted;
 
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.log.EpochEnd;
