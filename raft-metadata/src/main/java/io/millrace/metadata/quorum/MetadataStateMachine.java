@@ -58,6 +58,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   private volatile long lastConfigurationTerm;
   // Applier thread: whether the command applied last had format 0.
   private boolean inFormatZero;
+  private volatile boolean metUnknownFormat;
 
   MetadataStateMachine(
       AppliedLog applied,
@@ -170,6 +171,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     try {
       return applied.apply(entry.getTerm(), command);
     } catch (UnknownFormatException e) {
+      metUnknownFormat = true;
       events.onFatal(e.getMessage() + " index=" + entry.getIndex(), null);
       throw e;
     }
@@ -284,6 +286,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     void onClosed();
 
     void onFatal(String what, @Nullable Throwable cause);
+  }
+
+  /** Whether applying a command has thrown, or is about to, so that Ratis closes itself. */
+  boolean hasFailed() {
+    return metUnknownFormat;
   }
 
   boolean snapshotsFail() {

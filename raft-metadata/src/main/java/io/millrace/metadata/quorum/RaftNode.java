@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import java.util.concurrent.locks.LockSupport;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
@@ -51,6 +52,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
           UUID.nameUUIDFromBytes("millrace-metadata".getBytes(StandardCharsets.UTF_8)));
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+  private static final int FAILURE_POLLS = 1_000;
+  private static final long FAILURE_POLL_NANOS = 10_000_000;
   private static final long ADMIN_TIMEOUT_MILLIS = 3_000;
 
   static {
@@ -448,6 +451,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   void close() {
     RaftServer.Division division = division();
     if (division != null) {
+      awaitOwnCloseAfterFailure(division);
       CacheEviction.stop(division.getRaftLog());
       new IdleLogWorker(division.getRaftLog()).wakeDuring(division::close);
     }
@@ -457,6 +461,17 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
       LOG.debug("Ratis did not close cleanly", e);
     }
     receiver.close();
+  }
+
+  /**
+   * If a close begins just before the applier thread throws, Ratis 3.3.0 retries that command
+   * forever, and the close never ends.
+   */
+  private static void awaitOwnCloseAfterFailure(RaftServer.Division division) {
+    var machine = (MetadataStateMachine) division.getStateMachine();
+    for (int i = 0; i < FAILURE_POLLS && machine.hasFailed() && division.getInfo().isAlive(); i++) {
+      LockSupport.parkNanos(FAILURE_POLL_NANOS);
+    }
   }
 
   private RaftServer.@Nullable Division division() {
