@@ -1,6 +1,5 @@
 package io.millrace.metadata.quorum;
 
-import java.util.concurrent.locks.LockSupport;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
@@ -16,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
