@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogConfig;
@@ -116,6 +117,7 @@ public final class PartitionRegistry implements ImageListener {
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
   private volatile @Nullable Long electedNanos;
   private MetadataImage applied = MetadataImage.EMPTY;
+  private volatile boolean trustsEarlierMoves = true;
   private boolean started;
   private boolean closed;
 
@@ -156,6 +158,16 @@ public final class PartitionRegistry implements ImageListener {
   /** Sets the leadership listener. Call before the first image. */
   public void onLeadership(LeadershipListener listener) {
     leadership = listener;
+  }
+
+  /**
+   * Says that the metadata may have gone back in time since the logs were written. A partition that
+   * is on other brokers may then have been moved here, so its log is set aside instead of erased.
+   * Call before the first image.
+   */
+  @Internal
+  public void distrustEarlierMoves() {
+    trustsEarlierMoves = false;
   }
 
   // ---- any thread
@@ -459,9 +471,20 @@ public final class PartitionRegistry implements ImageListener {
     PartitionLog log = logs.log(id);
     if (state == null || (log != null && log.latestEpoch() > state.leaderEpoch())) {
       setAside(id, logs::setAside); // it is newer than the metadata
+    } else if (mayBeTheOnlyCopy(id)) {
+      LOG.warn("setting aside a log that may be newer than the metadata, partition={}", id);
+      setAside(id, logs::setAside);
     } else if (moved.putIfAbsent(keyOf(id), MovedLog.unused(id)) == null) {
       LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
     }
+  }
+
+  /** Whether the metadata may be older than a move of this partition to this broker. */
+  private boolean mayBeTheOnlyCopy(TopicPartitionId id) {
+    PartitionLog log = logs.log(id);
+    return !trustsEarlierMoves
+        && !moved.containsKey(keyOf(id))
+        && (log == null || log.logEndOffset() > 0);
   }
 
   /** Frees the name of a log whose topic is gone, or was gone for a while. */
@@ -489,7 +512,7 @@ public final class PartitionRegistry implements ImageListener {
       if (state != null && state.replicas().contains(context.nodeId())) {
         continue;
       }
-      if (state != null && kept.reason() == SetAsideLog.Reason.DELETED) {
+      if (state != null && kept.reason() == SetAsideLog.Reason.DELETED && !mayBeTheOnlyCopy(id)) {
         moved.putIfAbsent(keyOf(id), MovedLog.unused(id));
       } else {
         setAside(id, logs::setAside); // the topic came back without this log
@@ -509,6 +532,13 @@ public final class PartitionRegistry implements ImageListener {
           new Successor(id, isNew),
           (first, later) -> first.id.equals(id) ? first : later);
       return;
+    }
+    if (known == null && mustStartEmpty(id, state) && mayBeTheOnlyCopy(id)) {
+      setAside(id, logs::setAside);
+      if (logs.log(id) != null) {
+        broken.add(key);
+        return;
+      }
     }
     if (known == null && mustStartEmpty(id, state)) {
       moved.putIfAbsent(key, MovedLog.unused(id));

@@ -235,6 +235,30 @@ class PartitionRegistryTest {
         .isEqualTo(setAside == null ? List.of() : List.of(setAside + " orders 1"));
   }
 
+  static Stream<MetadataImage> metadataThatWouldEraseTheLog() {
+    return Stream.of(
+        withTopics(topic(ID.topicId(), ID.topic(), 2, 2)),
+        withTopics(topic(ID.topicId(), "old", 2, 2)),
+        moveToBroker1(2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("metadataThatWouldEraseTheLog")
+  void logThatAStartFinds_isSetAside_ifTheMetadataMayHaveGoneBack(MetadataImage image) {
+    LogManager logs = logs();
+    logs.getOrCreate(ID, LogConfig.DEFAULT)
+        .appendAsFollower(Batches.ofLeader(0, 1, 1_700_000_000_000L, "the only copy"));
+    ManualLoop.runAll(append, flush);
+    PartitionRegistry registry = registry(logs, image, new SilentLeaders());
+    registry.distrustEarlierMoves();
+
+    passAMonth(registry);
+
+    assertThat(logs.setAsideLogs())
+        .extracting(log -> log.reason() + " " + log.records())
+        .containsExactly("SUPERSEDED 1");
+  }
+
   @Test
   void topicThatWasUndeletedUnderAnotherName_continuesWithItsLog() {
     PartitionRegistry registry =

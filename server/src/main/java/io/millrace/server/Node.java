@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.log.LogManager;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
@@ -173,6 +174,11 @@ public final class Node implements AutoCloseable {
   /** This broker's group coordinator, for tests. */
   GroupCoordinator groups() {
     return services.find(BrokerService.class).orElseThrow().runtime().groups();
+  }
+
+  /** This broker's logs, for tests. */
+  LogManager logs() {
+    return services.find(BrokerService.class).orElseThrow().runtime().logs();
   }
 
   synchronized boolean isStopping() {

@@ -53,7 +53,10 @@ final class QuorumService implements NodeService {
   private final VoterDiscovery discovery;
   private volatile @Nullable MetadataNode metadata;
   private boolean isFirstStart;
-  private List<PositionWriter> positions = List.of();
+  private boolean hasNewDirectories;
+  private List<PositionFile.Content> stored = List.of();
+  private volatile List<PositionWriter> positions = List.of();
+  private volatile boolean logsAreSorted;
 
   QuorumService(
       NodeContext context,
@@ -70,6 +73,8 @@ final class QuorumService implements NodeService {
   public void start() throws InterruptedException {
     finishRecovery();
     isFirstStart = directories.ofLogs().clusterId() == null;
+    hasNewDirectories = isFirstStart;
+    stored = PositionFile.readAll(logDirectories());
     List<VoterAddress> voters = discovery.currentVoters(security);
     Set<Integer> listed = new HashSet<>();
     context.config().quorum().voters().forEach(voter -> listed.add(voter.nodeId()));
@@ -86,7 +91,7 @@ final class QuorumService implements NodeService {
                 diskOf(directories.ofMetadata()),
                 config.storage().metadataDir(),
                 security),
-            PositionFile.readNewest(logDirectories()),
+            PositionFile.newest(stored),
             context.clock(),
             context::fatal);
     context.loops().countFailuresOf(metadata::failedTasks);
@@ -94,6 +99,7 @@ final class QuorumService implements NodeService {
         .metrics()
         .add(Metric.AUDIT_BACKLOG_BYTES, "audit-backlog-bytes", metadata::auditBacklogBytes);
     metadata.listVoters(listed);
+    keepPosition();
     security.follow(metadata.client());
     context.follow(metadata.client()::image);
     if (directories.ofLogs().areOfFirstRelease()) {
@@ -140,11 +146,38 @@ final class QuorumService implements NodeService {
     directories.ofLogs().joinCluster(clusterId);
     directories.ofMetadata().joinCluster(clusterId);
     metadata().joined();
-    keepPosition();
     discovery.rememberBootstrapServers();
     addInitialUsers(metadata().client());
     isFirstStart = false;
     return clusterId;
+  }
+
+  /** Whether the last run of this broker found that the metadata had gone back in time. */
+  boolean hadDiverged() {
+    return stored.stream().anyMatch(PositionFile.Content::diverged);
+  }
+
+  /**
+   * Whether the current metadata continue those under which the logs were written. Holds once the
+   * broker has registered, because a voter serves it only if it has the stored position.
+   */
+  boolean continuesHistoryOfLogs() {
+    return hasNewDirectories
+        || stored.stream()
+            .map(PositionFile.Content::position)
+            .allMatch(
+                position ->
+                    position.clusterId().equals(image().cluster().clusterId())
+                        && !metadata().isFromBeforeRecovery(position.last().revision()));
+  }
+
+  /**
+   * The logs that do not fit the current metadata have been set aside. An earlier write of the
+   * position would make the next start trust them.
+   */
+  void logsAreSorted() {
+    logsAreSorted = true;
+    positions.forEach(PositionWriter::storeNow);
   }
 
   @Override
@@ -173,18 +206,23 @@ final class QuorumService implements NodeService {
     return context.config().quorum().broker() ? directories.ofLogs().paths() : List.of();
   }
 
-  /** Only after the join, because the first image may be that of another cluster. */
   private void keepPosition() {
-    if (positions.isEmpty()) {
-      SeenHistory history = metadata().history();
-      List<PositionWriter> writers =
-          logDirectories().stream()
-              .map(directory -> new PositionWriter(context.nodeId(), directory, history::position))
-              .toList();
-      positions = writers;
-      history.onAdvance(() -> writers.forEach(PositionWriter::advanced));
-      writers.forEach(PositionWriter::advanced);
-    }
+    SeenHistory history = metadata().history();
+    List<PositionWriter> writers =
+        logDirectories().stream()
+            .map(
+                directory -> new PositionWriter(context.nodeId(), directory, this::positionToStore))
+            .toList();
+    positions = writers;
+    history.onAdvance(() -> writers.forEach(PositionWriter::advanced));
+    history.diverged().thenRun(() -> writers.forEach(PositionWriter::storeNow));
+  }
+
+  private PositionFile.Content positionToStore() {
+    SeenHistory history = metadata().history();
+    return logsAreSorted || history.hasDiverged()
+        ? new PositionFile.Content(history.position(), history.hasDiverged())
+        : PositionFile.Content.NONE;
   }
 
   private io.millrace.metadata.quorum.QuorumConfig.Disk diskOf(DataDirectories directories) {

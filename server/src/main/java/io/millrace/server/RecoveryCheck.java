@@ -75,6 +75,7 @@ final class RecoveryCheck implements NodeService {
             context.nodeId(),
             directories.directoryId(),
             !directories.anyMissing() && logs.offlineDirectories().isEmpty(),
+            quorum.hadDiverged(),
             TopicAutoCreator.templates(context.config(), context.clock()));
   }
 
@@ -91,7 +92,7 @@ final class RecoveryCheck implements NodeService {
     for (PartitionLog log : logs.logs()) {
       if (partitions.getOrDefault(log.id().topicId(), List.of()).contains(log.id().partition())) {
         LOG.warn(
-            "setting a log aside under a new topic id, because the recovered cluster has continued without its newest records, partition={} end={}",
+            "setting a log aside under a new topic id, because the recovered cluster may lack some of its records, partition={} end={}",
             log.id(),
             log.logEndOffset());
         logs.setAside(log.id());

@@ -68,6 +68,9 @@ final class RegistrationService implements NodeService {
       AddressCheck.run(registration, quorum.image().cluster());
       quorum.await(runtime.checkFileSettings(), "the settings of the other brokers");
     }
+    if (!quorum.continuesHistoryOfLogs()) {
+      runtime.registry().distrustEarlierMoves();
+    }
     runtime.follow();
     // In another history, the same leader epoch can stand for other records.
     metadata
@@ -76,6 +79,7 @@ final class RegistrationService implements NodeService {
         .thenRunAsync(broker::endRoles, new IdleThreadExecutor("end-roles@" + context.nodeId()));
     listeners.dispatchTo(runtime.dispatcher());
     register(metadata, registration, broker.settings());
+    runtime.registry().settled().thenRun(quorum::logsAreSorted);
     if (directories.anyMissing()
         && quorum.await(runtime.hasAllLogs(), "the replicas of this broker to open")) {
       directories.forgetMissing(clusterId);

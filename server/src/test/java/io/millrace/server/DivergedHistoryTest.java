@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.health.Check;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.server.config.NodeConfig;
@@ -16,15 +17,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -133,7 +137,8 @@ class DivergedHistoryTest {
     create(one, "payments", 1);
     long revision = one.image().revision();
     List<Path> logs = List.of(directory.resolve("1"));
-    TestNodes.awaitTrue(() -> PositionFile.readNewest(logs).last().revision() >= revision);
+    TestNodes.awaitTrue(
+        () -> PositionFile.newest(PositionFile.readAll(logs)).last().revision() >= revision);
     one.close();
     replace("1/__metadata", "snapshot");
 
@@ -143,6 +148,95 @@ class DivergedHistoryTest {
     assertThat(refused.cancel(false)).isTrue();
     TestNodes.awaitTrue(() -> waitingFor.isEmpty());
     assertThat(directory.resolve("1/payments-0")).isDirectory();
+  }
+
+  @Test
+  void recovery_setsAsideWhatTheRestoredBrokerWrote_butNotALogThatIsOnlyBehind() throws Exception {
+    first.setProperty("min.insync.replicas", "1");
+    Node one = TestNodes.await(start(1));
+    Node two = TestNodes.await(start(2));
+    for (String topic : List.of("written", "idle")) {
+      create(one, topic, 1, 2);
+      send(one, topic);
+    }
+    two.close();
+    one.close();
+    copy("1", "snapshot");
+    one = TestNodes.await(start(1));
+    two = TestNodes.await(start(2));
+    for (String topic : List.of("written", "written", "idle")) {
+      send(one, topic);
+    }
+    awaitInSync(one, "written", "idle");
+    two.close();
+    one.close();
+    replace("1", "snapshot");
+    assertThat(send(TestNodes.await(start(1)), "written")).isEqualTo(1);
+    CompletableFuture<Node> refused = start(2);
+    TestNodes.awaitTrue(() -> waitingFor.contains("gone back in time"));
+    refused.cancel(false);
+    TestNodes.awaitTrue(() -> waitingFor.isEmpty());
+    stopAll();
+
+    try (var recovery = new QuorumRecovery(config(1), null, Clock.system())) {
+      recovery.apply(new RecoveryOptions(Duration.ofMinutes(1), Set.of(), true));
+    }
+    CompletableFuture<Node> recovered = start(1);
+    two = TestNodes.await(start(2));
+    awaitInSync(TestNodes.await(recovered), "written", "idle");
+
+    assertThat(setAsideLogs(recovered.join())).containsExactly("SUPERSEDED written 2");
+    assertThat(setAsideLogs(two)).isEmpty();
+    assertThat(send(two, "written")).isEqualTo(3);
+    assertThat(send(two, "idle")).isEqualTo(2);
+  }
+
+  @Test
+  void givingUpAMove_setsTheOnlyCopyAside() throws Exception {
+    Node one = TestNodes.await(start(1));
+    create(one, "payments", 1);
+    send(one, "payments");
+    one.close();
+    copy("1", "snapshot");
+    TestNodes.await(start(1));
+    Node two = TestNodes.await(start(2));
+    try (Admin admin = Admin.create(client(two))) {
+      var move = Optional.of(new NewPartitionReassignment(List.of(2)));
+      admin
+          .alterPartitionReassignments(Map.of(new TopicPartition("payments", 0), move))
+          .all()
+          .get();
+    }
+    TestNodes.awaitTrue(() -> state(two, "payments").replicas().equals(List.of(2)));
+    stopAll();
+    replace("1", "snapshot");
+    Files.delete(directory.resolve("2").resolve(PositionFile.NAME));
+    one = TestNodes.await(start(1));
+    while (state(one, "payments").leaderEpoch() < state(two, "payments").leaderEpoch()) {
+      one.close();
+      one = TestNodes.await(start(1));
+    }
+
+    Node restarted = TestNodes.await(start(2));
+
+    TestNodes.awaitTrue(() -> !setAsideLogs(restarted).isEmpty());
+    assertThat(setAsideLogs(restarted)).containsExactly("SUPERSEDED payments 1");
+  }
+
+  private static PartitionImage state(Node node, String topic) {
+    return node.image().topics().topic(topic).partition(0);
+  }
+
+  private static void awaitInSync(Node node, String... topics) throws Exception {
+    for (String topic : topics) {
+      TestNodes.awaitTrue(() -> state(node, topic).isr().size() == 2);
+    }
+  }
+
+  private static List<String> setAsideLogs(Node node) {
+    return node.logs().setAsideLogs().stream()
+        .map(log -> log.reason() + " " + log.id().topic() + " " + log.records())
+        .toList();
   }
 
   private CompletableFuture<Node> start(int id) {
@@ -178,9 +272,9 @@ class DivergedHistoryTest {
     return Map.of("bootstrap.servers", "localhost:" + node.port());
   }
 
-  private static void create(Node via, String topic, int replica) throws Exception {
+  private static void create(Node via, String topic, Integer... replicas) throws Exception {
     try (Admin admin = Admin.create(client(via))) {
-      admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replica))))).all().get();
+      admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
     }
     TestNodes.awaitTrue(() -> via.image().topics().topic(topic) != null);
   }

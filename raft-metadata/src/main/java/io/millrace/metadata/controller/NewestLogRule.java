@@ -1,9 +1,12 @@
 package io.millrace.metadata.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -22,8 +25,14 @@ import java.util.stream.Stream;
  *
  * @param reports by broker
  * @param epoch the first leader epoch and partition epoch after the recovery
+ * @param diverged whether the logs may be from two histories, so that equal ends prove nothing
  */
-record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int epoch) {
+record NewestLogRule(
+    ClusterImage cluster, Map<Integer, ReportLogs> reports, int epoch, boolean diverged) {
+
+  NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int epoch) {
+    this(cluster, reports, epoch, false);
+  }
 
   /** The next state of a partition, and the end of the log that it continues with. */
   record Choice(PartitionImage state, LogEnd end) {}
@@ -103,7 +112,8 @@ record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int
   private Choice choose(Uuid topicId, PartitionImage old) {
     Map<Integer, LogEnd> ends = ends(topicId, old.partition());
     LogEnd newest = ends.values().stream().max(LogEnd::compareTo).orElse(LogEnd.EMPTY);
-    List<Integer> best = those(ends.keySet(), id -> newest.equals(ends.get(id)));
+    List<Integer> best =
+        alike(those(ends.keySet(), id -> newest.equals(ends.get(id))), topicId, old.partition());
     List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));
     List<Integer> unknown = those(without, id -> mayHaveMore(id, topicId, old.partition()));
     List<Integer> empty = those(without, id -> !unknown.contains(id));
@@ -128,6 +138,19 @@ record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int
             ? unknown
             : best.isEmpty() ? replicas : best;
     return new Choice(next(old, replicas, bestLeft, empty, true), end);
+  }
+
+  /** Of brokers whose logs have one end, the first and those that have the same records. */
+  private List<Integer> alike(List<Integer> brokers, Uuid topicId, int partition) {
+    if (!diverged || brokers.isEmpty()) {
+      return brokers;
+    }
+    int first = brokers.get(0);
+    LogSample chosen = requireNonNull(reports.get(first)).sampleOf(topicId, partition);
+    return those(
+        brokers,
+        id ->
+            id == first || requireNonNull(reports.get(id)).hasPrefixOf(chosen, topicId, partition));
   }
 
   private boolean hasCompleteLog(

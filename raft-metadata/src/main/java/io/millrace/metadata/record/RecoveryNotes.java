@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the store holds about the last recovery of the quorum. The values are text.
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
  *   /recovery/wait-ms             how long to wait for brokers; deleted when the logs are compared
  *   /recovery/adopt-topics        1 if topics that only the brokers know are added
  *   /recovery/log-ends/TOPIC-ID   epoch:offset of the chosen log of each partition
+ *   /recovery/diverged            1 if the logs may be from two histories of the metadata
+ *   /recovery/sample/TOPIC-ID/N   the {@link LogSample} of a chosen log, only after a divergence
  * </pre>
  */
 public record RecoveryNotes(KvView store) {
@@ -32,6 +36,7 @@ public record RecoveryNotes(KvView store) {
   private static final RecordKey.Recovery EPOCH = new RecordKey.Recovery("epoch");
   private static final RecordKey.Recovery WAIT = new RecordKey.Recovery("wait-ms");
   private static final RecordKey.Recovery ADOPT = new RecordKey.Recovery("adopt-topics");
+  private static final RecordKey.Recovery DIVERGED = new RecordKey.Recovery("diverged");
 
   /** Bounds the notes of purges. If one is overwritten, a broker only keeps a log for too long. */
   private static final int PURGE_SLOTS = 4096;
@@ -55,6 +60,16 @@ public record RecoveryNotes(KvView store) {
         ends.stream()
             .map(end -> end.epoch() + ":" + end.offset())
             .collect(Collectors.joining(" ")));
+  }
+
+  @Internal
+  public static MetadataChange noteDivergence() {
+    return put(DIVERGED, 1);
+  }
+
+  @Internal
+  public static MetadataChange noteSample(Uuid topicId, int partition, LogSample chosen) {
+    return put(sampleOf(topicId, partition), chosen.text());
   }
 
   /** Turns off the retention and compaction of a topic whose real configs are unknown. */
@@ -102,6 +117,19 @@ public record RecoveryNotes(KvView store) {
     return number(ADOPT) == 1;
   }
 
+  /** Whether a broker had found that the metadata went back in time before this recovery. */
+  @Internal
+  public boolean followsDivergence() {
+    return number(DIVERGED) == 1;
+  }
+
+  /** Null if nothing is known about the records of the chosen log. */
+  @Internal
+  public @Nullable LogSample chosenSample(Uuid topicId, int partition) {
+    KvEntry entry = store.get(sampleOf(topicId, partition).text());
+    return entry == null ? null : LogSample.parse(entry.getValue().toStringUtf8());
+  }
+
   public Duration waitForBrokers() {
     return Duration.ofMillis(number(WAIT));
   }
@@ -138,6 +166,10 @@ public record RecoveryNotes(KvView store) {
 
   private static RecordKey.Recovery endsOf(Uuid topicId) {
     return new RecordKey.Recovery("log-ends/" + topicId);
+  }
+
+  private static RecordKey.Recovery sampleOf(Uuid topicId, int partition) {
+    return new RecordKey.Recovery("sample/" + topicId + "/" + partition);
   }
 
   private static MetadataChange put(RecordKey.Recovery key, Object value) {

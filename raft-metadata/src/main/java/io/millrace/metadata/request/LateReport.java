@@ -34,6 +34,8 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
           chosen.set(index, end);
         } else if (isAwaitedInVain(topic.id(), state, before.get(index))) {
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), notAwaited(state))));
+        } else if (end != null && end.offset() > 0 && mustContinueAlone(topic.id(), state)) {
+          changes.add(MetadataChange.put(new PartitionRecord(topic.id(), alone(state))));
         }
       }
       if (!chosen.equals(before)) {
@@ -54,8 +56,26 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
     return end != null && isWaiting(state, chosen) && isBestCopy(state, end, chosen.get(partition));
   }
 
-  private static boolean isBestCopy(PartitionImage state, LogEnd end, LogEnd chosen) {
-    return state.lost() && end.compareTo(orEmpty(chosen)) > 0;
+  /** After a divergence, the copy that was the best so far would be truncated without a check. */
+  private boolean isBestCopy(PartitionImage state, LogEnd end, LogEnd chosen) {
+    return state.lost()
+        && end.compareTo(orEmpty(chosen)) > 0
+        && (orEmpty(chosen).equals(LogEnd.EMPTY) || !report.mayBeOfAnotherHistory(notes));
+  }
+
+  /** The other awaited brokers may have different records at the same offsets. */
+  private boolean mustContinueAlone(Uuid topicId, PartitionImage state) {
+    return report.mayBeOfAnotherHistory(notes)
+        && !state.lost()
+        && state.isr().size() > 1
+        && state.isr().contains(report.brokerId())
+        && notes.chosenSample(topicId, state.partition()) == null;
+  }
+
+  private PartitionImage alone(PartitionImage state) {
+    return state
+        .next(PartitionImage.NO_LEADER, List.of(report.brokerId()))
+        .withoutEligible(id -> true);
   }
 
   private boolean isWaiting(PartitionImage state, List<LogEnd> chosen) {

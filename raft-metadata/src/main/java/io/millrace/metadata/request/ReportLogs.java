@@ -6,6 +6,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -46,10 +47,21 @@ public record ReportLogs(
    * @param allDisksWork whether the broker has no logs but the reported and the unreadable ones
    * @param topics all topics of which the broker has a log
    * @param internalTopics how the broker would create them, by name
+   * @param firstStart null if the broker has registered since the recovery
    */
   @Internal
   public record Details(
-      boolean allDisksWork, Map<Uuid, Topic> topics, Map<String, InternalTopic> internalTopics) {}
+      boolean allDisksWork,
+      Map<Uuid, Topic> topics,
+      Map<String, InternalTopic> internalTopics,
+      @Nullable FirstStart firstStart) {}
+
+  /**
+   * @param diverged whether the broker has found that the metadata went back in time
+   * @param samples of the open logs that can be read, by topic id and partition
+   */
+  @Internal
+  public record FirstStart(boolean diverged, Map<Uuid, Map<Integer, LogSample>> samples) {}
 
   /**
    * @param name empty if no log of the topic has a readable one
@@ -94,6 +106,36 @@ public record ReportLogs(
     return !details.allDisksWork() || (topic != null && topic.unreadable().contains(partition));
   }
 
+  @Internal
+  public boolean hasDiverged() {
+    FirstStart start = firstStart();
+    return start != null && start.diverged();
+  }
+
+  /** Null if nothing is known about the records of this log. */
+  @Internal
+  public @Nullable LogSample sampleOf(Uuid topicId, int partition) {
+    FirstStart start = firstStart();
+    return start == null ? null : start.samples().getOrDefault(topicId, Map.of()).get(partition);
+  }
+
+  /** Whether this broker's log is known to have no other records than the chosen log. */
+  @Internal
+  public boolean hasPrefixOf(@Nullable LogSample chosen, Uuid topicId, int partition) {
+    LogSample own = sampleOf(topicId, partition);
+    return LogEnd.EMPTY.equals(endOf(topicId, partition))
+        || (own != null && chosen != null && own.isPrefixOf(chosen));
+  }
+
+  /** Whether the broker's logs and the chosen ones may be from two histories of the metadata. */
+  boolean mayBeOfAnotherHistory(RecoveryNotes notes) {
+    return firstStart() != null && (hasDiverged() || notes.followsDivergence());
+  }
+
+  private @Nullable FirstStart firstStart() {
+    return details == null ? null : details.firstStart();
+  }
+
   @Override
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
     RecoveryNotes notes = new RecoveryNotes(context.store().get());
@@ -114,13 +156,23 @@ public record ReportLogs(
                     && !chosen.isEmpty()
                     && end.epoch() < firstEpoch
                     && !late.isBestCopy(topicId, index)
-                    && isAhead(end, topic.partition(index), chosen)) {
+                    && (isAhead(end, topic.partition(index), chosen)
+                        || mayDiffer(topic, index, notes))) {
                   setAside.computeIfAbsent(topicId, id -> new ArrayList<>()).add(index);
                 }
               });
         });
     List<Uuid> purged = logs.keySet().stream().filter(image.topics()::isPurged).toList();
     return new ControlDecision<>(late.changes(), new Response(true, setAside, purged));
+  }
+
+  private boolean mayDiffer(TopicImage topic, int partition, RecoveryNotes notes) {
+    PartitionImage state = topic.partition(partition);
+    return mayBeOfAnotherHistory(notes)
+        && state != null
+        && !state.isr().contains(brokerId)
+        && !state.eligible().contains(brokerId)
+        && !hasPrefixOf(notes.chosenSample(topic.id(), partition), topic.id(), partition);
   }
 
   private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {

@@ -13,6 +13,7 @@ import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvFormat;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.metadata.recovery.FreshCounters;
@@ -35,6 +36,7 @@ import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +60,15 @@ final class RecoveredCluster {
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<String, Uuid> ids = new TreeMap<>();
   private final Map<Integer, Disk> disks = new HashMap<>();
+  private final Set<Integer> haveSetAside = new HashSet<>();
 
   private static final class Disk {
     final Map<Uuid, Map<Integer, LogEnd>> logs = new HashMap<>();
     final Map<Uuid, ReportLogs.Topic> topics = new HashMap<>();
+    final Map<Uuid, Map<Integer, LogSample>> samples = new HashMap<>();
     boolean isNew;
+    boolean diverged;
+    boolean hasStarted;
   }
 
   RecoveredCluster() {
@@ -100,6 +106,21 @@ final class RecoveredCluster {
     disk(broker)
         .topics
         .put(id(label), new ReportLogs.Topic(nameOf(label), use, List.of(), newestMs));
+    return this;
+  }
+
+  /** An open log whose last epoch began at offset 100, with a batch that its writer identifies. */
+  RecoveredCluster written(int broker, String label, int epoch, long end, char writer) {
+    var batches =
+        List.of(
+            new LogSample.Batch(end - 1, epoch, writer, end),
+            new LogSample.Batch(100, epoch, writer, end));
+    disk(broker).samples.put(id(label), Map.of(0, new LogSample(end, batches)));
+    return log(broker, label, Use.OPEN, 0, new LogEnd(epoch, end), 0);
+  }
+
+  RecoveredCluster diverged(int broker) {
+    disk(broker).diverged = true;
     return this;
   }
 
@@ -145,7 +166,15 @@ final class RecoveredCluster {
   Map<Uuid, List<Integer>> start(int broker) {
     ReportLogs.Response answer = run(report(broker));
     register(broker);
+    disk(broker).hasStarted = true;
+    if (!answer.setAside().isEmpty()) {
+      haveSetAside.add(broker);
+    }
     return answer.setAside();
+  }
+
+  Set<Integer> brokersThatSetLogsAside() {
+    return haveSetAside;
   }
 
   private ReportLogs report(int broker) {
@@ -157,7 +186,11 @@ final class RecoveredCluster {
         complete,
         disk.logs,
         Map.of(),
-        new ReportLogs.Details(true, disk.topics, INTERNAL));
+        new ReportLogs.Details(
+            true,
+            disk.topics,
+            INTERNAL,
+            disk.hasStarted ? null : new ReportLogs.FirstStart(disk.diverged, disk.samples)));
   }
 
   void register(int broker) {

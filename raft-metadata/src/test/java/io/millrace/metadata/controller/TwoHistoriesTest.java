@@ -1,11 +1,15 @@
 package io.millrace.metadata.controller;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.request.ReportLogs.Use;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The quorum went back in time, and elected an old replica while the others were down. */
 class TwoHistoriesTest {
@@ -21,5 +25,69 @@ class TwoHistoriesTest {
 
     assertThat(cluster.start(2)).hasSize(1);
     assertThat(cluster.start(3)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 150, 2", "6, 150, 2", "6, 200, 2", "6, 250, 1", "7, 150, 1", "7, 250, 1"})
+  void logOfTheOtherHistory_isSetAside_onEitherSide(int epoch, long end, int loser) {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .written(1, "t", 6, 200, 'a')
+            .written(2, "t", epoch, end, 'b')
+            .diverged(3)
+            .recover(true, Set.of(), 1, 2, 3);
+
+    assertThat(cluster.brokersThatSetLogsAside()).containsExactly(loser);
+    assertThat(inSync(cluster)).containsExactly(3 - loser);
+  }
+
+  @Test
+  void logsOfTheChosenHistory_stay_evenIfTheirBrokerIsLate() {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2, 3)
+            .written(1, "t", 6, 200, 'a')
+            .written(2, "t", 6, 200, 'a')
+            .written(3, "t", 6, 150, 'a')
+            .diverged(1)
+            .recover(true, Set.of(), 1, 2);
+
+    assertThat(cluster.start(3)).isEmpty();
+    assertThat(cluster.brokersThatSetLogsAside()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1", "3, 0"})
+  void lateBroker_setsAShorterLogAside_once_ifADivergenceIsKnown(int witness, int setAside) {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .written(1, "t", 6, 200, 'a')
+            .written(2, "t", 6, 150, 'b')
+            .diverged(witness)
+            .recover(true, Set.of(), 1);
+
+    assertThat(cluster.start(2)).hasSize(setAside);
+    assertThat(cluster.start(2)).as("the log that it has copied since").isEmpty();
+  }
+
+  @Test
+  void ofTwoAwaitedBrokers_onlyTheFirstStaysInSync() {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .written(1, "t", 6, 200, 'a')
+            .written(2, "t", 6, 150, 'b')
+            .diverged(3)
+            .recover(true, Set.of(), 3);
+
+    assertThat(cluster.start(1)).isEmpty();
+    assertThat(cluster.start(2)).hasSize(1);
+    assertThat(inSync(cluster)).containsExactly(1);
+  }
+
+  private static List<Integer> inSync(RecoveredCluster cluster) {
+    return requireNonNull(cluster.image().topics().partition(cluster.id("t"), 0)).isr();
   }
 }

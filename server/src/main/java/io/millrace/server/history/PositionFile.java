@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   CLUSTER-ID
- *   LAST-REVISION TIME ARCHIVED-REVISION TIME
+ *   LAST-REVISION TIME ARCHIVED-REVISION TIME [diverged]
  *   CRC-32C
  * </pre>
  */
@@ -32,38 +32,51 @@ public final class PositionFile {
 
   private static final Logger LOG = LoggerFactory.getLogger(PositionFile.class);
 
+  private static final String DIVERGED = "diverged";
+
+  /**
+   * @param diverged whether the quorum was found to lack the position
+   */
+  public record Content(HistoryPosition position, boolean diverged) {
+    public static final Content NONE = new Content(HistoryPosition.NONE, false);
+  }
+
   private PositionFile() {}
 
-  /** The newest position in any of the directories. */
-  public static HistoryPosition readNewest(List<Path> directories) {
-    return directories.stream()
-        .map(directory -> read(directory.resolve(NAME)))
+  /** One for each directory, with {@link Content#NONE} for a missing or damaged file. */
+  public static List<Content> readAll(List<Path> directories) {
+    return directories.stream().map(directory -> read(directory.resolve(NAME))).toList();
+  }
+
+  public static HistoryPosition newest(List<Content> files) {
+    return files.stream()
+        .map(Content::position)
         .max(Comparator.comparingLong(position -> position.last().revision()))
         .orElse(HistoryPosition.NONE);
   }
 
-  static void write(Path directory, HistoryPosition position) throws IOException {
-    DurableFiles.replace(directory.resolve(NAME), encode(position));
+  static void write(Path directory, Content content) throws IOException {
+    DurableFiles.replace(directory.resolve(NAME), encode(content));
   }
 
-  private static HistoryPosition read(Path file) {
+  private static Content read(Path file) {
     try {
       return decode(Files.readAllBytes(file));
     } catch (NoSuchFileException e) {
-      return HistoryPosition.NONE;
+      return Content.NONE;
     } catch (IOException | NumberFormatException e) {
       LOG.warn(
           "ignoring a damaged file, which is written again later, file={} cause={}",
           file,
           e.toString());
-      return HistoryPosition.NONE;
+      return Content.NONE;
     }
   }
 
-  private static HistoryPosition decode(byte[] content) throws IOException {
+  private static Content decode(byte[] content) throws IOException {
     String[] lines = new String(content, StandardCharsets.UTF_8).split("\n", -1);
     String[] numbers = lines.length < 2 ? new String[0] : lines[1].split(" ", -1);
-    if (numbers.length != 4) {
+    if (numbers.length < 4) {
       throw new IOException("it is incomplete");
     }
     var position =
@@ -71,20 +84,23 @@ public final class PositionFile {
             lines[0],
             new Mark(Long.parseLong(numbers[0]), Long.parseLong(numbers[1])),
             new Mark(Long.parseLong(numbers[2]), Long.parseLong(numbers[3])));
+    var decoded = new Content(position, numbers.length > 4);
     // Without the checksum, a damaged number would stop the controller.
-    if (!Arrays.equals(content, encode(position))) {
+    if (!Arrays.equals(content, encode(decoded))) {
       throw new IOException("its checksum is wrong");
     }
-    return position;
+    return decoded;
   }
 
-  private static byte[] encode(HistoryPosition position) {
+  private static byte[] encode(Content content) {
+    HistoryPosition position = content.position();
     String lines =
         position.clusterId()
             + "\n"
             + text(position.last())
             + " "
             + text(position.archived())
+            + (content.diverged() ? " " + DIVERGED : "")
             + "\n";
     CRC32C crc = new CRC32C();
     crc.update(lines.getBytes(StandardCharsets.UTF_8));

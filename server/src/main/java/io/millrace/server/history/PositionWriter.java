@@ -3,6 +3,7 @@ package io.millrace.server.history;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.metadata.record.HistoryPosition;
+import io.millrace.server.history.PositionFile.Content;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -28,17 +29,20 @@ public final class PositionWriter {
   private static final long ROUTINE_DELAY_MILLIS = 5_000;
 
   private final Path directory;
-  private final Supplier<HistoryPosition> current;
+  private final Supplier<Content> current;
   private final Executor thread;
   private final AtomicBoolean changeDue = new AtomicBoolean();
   private final AtomicBoolean routineDue = new AtomicBoolean();
 
   // Used on the thread.
-  private HistoryPosition stored = HistoryPosition.NONE;
+  private Content stored = Content.NONE;
   private boolean failing;
   private boolean closed;
 
-  public PositionWriter(int nodeId, Path directory, Supplier<HistoryPosition> current) {
+  /**
+   * @param current gives {@link Content#NONE} while the file must stay as it is
+   */
+  public PositionWriter(int nodeId, Path directory, Supplier<Content> current) {
     this.directory = directory;
     this.current = current;
     this.thread = new IdleThreadExecutor("metadata-position@" + nodeId);
@@ -46,12 +50,17 @@ public final class PositionWriter {
 
   /** The position has changed. Does not block. */
   public void advanced() {
-    HistoryPosition position = current.get();
+    HistoryPosition position = current.get().position();
     if (position.last().equals(position.archived())) {
       storeLater(changeDue, CHANGE_DELAY_MILLIS);
     } else {
       storeLater(routineDue, ROUTINE_DELAY_MILLIS);
     }
+  }
+
+  /** Does not block. */
+  public void storeNow() {
+    thread.execute(this::store);
   }
 
   /** Stores the position for the last time. */
@@ -76,13 +85,13 @@ public final class PositionWriter {
   }
 
   private void store() {
-    HistoryPosition position = current.get();
-    if (closed || position.equals(stored)) {
+    Content content = current.get();
+    if (closed || content.equals(stored)) {
       return;
     }
     try {
-      PositionFile.write(directory, position);
-      stored = position;
+      PositionFile.write(directory, content);
+      stored = content;
       failing = false;
     } catch (IOException e) {
       if (!failing) {

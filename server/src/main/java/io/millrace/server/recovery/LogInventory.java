@@ -9,6 +9,7 @@ import io.millrace.log.SetAsideLog;
 import io.millrace.log.TimestampOffset;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportLogs.Topic;
 import io.millrace.metadata.request.ReportLogs.Use;
@@ -25,12 +26,16 @@ import org.jspecify.annotations.Nullable;
 public final class LogInventory {
   private final Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
   private final Map<Uuid, Topic> topics = new HashMap<>();
+  private final Map<Uuid, Map<Integer, LogSample>> samples = new HashMap<>();
+  private final boolean isFirstStart;
 
   /**
    * @param kept the ends of the closed logs
-   * @param withTimes whether to look up the newest timestamps, which costs a read for each log
+   * @param isFirstStart since the recovery. Only then are timestamps and samples needed, which cost
+   *     some reads for each log
    */
-  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> kept, boolean withTimes) {
+  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> kept, boolean isFirstStart) {
+    this.isFirstStart = isFirstStart;
     for (SetAsideLog log : logs.setAsideLogs()) {
       // A superseded log has the name of a topic, but no claim to it.
       if (log.reason() != SetAsideLog.Reason.SUPERSEDED) {
@@ -44,18 +49,27 @@ public final class LogInventory {
     }
     for (PartitionLog log : logs.logs()) {
       LogEnd end = log.isOffline() ? null : endOf(log);
-      add(log.id(), log.id().topic(), Use.OPEN, end, end != null && withTimes ? newestMs(log) : 0);
+      boolean isRead = end != null && isFirstStart;
+      add(log.id(), log.id().topic(), Use.OPEN, end, isRead ? newestMs(log) : 0);
+      LogSample sample = isRead ? LogSampler.sample(log) : null;
+      if (sample != null) {
+        samples
+            .computeIfAbsent(log.id().topicId(), topic -> new HashMap<>())
+            .put(log.id().partition(), sample);
+      }
     }
     logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, 0));
   }
 
   /**
    * @param allDisksWork false if a directory is missing or offline
+   * @param diverged whether this broker has found that the metadata went back in time
    */
   public ReportLogs report(
       int nodeId,
       Uuid directory,
       boolean allDisksWork,
+      boolean diverged,
       Map<String, ReportLogs.InternalTopic> internalTopics) {
     Map<Uuid, String> names = new HashMap<>();
     topics.forEach(
@@ -72,7 +86,11 @@ public final class LogInventory {
         complete,
         ends,
         names,
-        new ReportLogs.Details(allDisksWork, topics, internalTopics));
+        new ReportLogs.Details(
+            allDisksWork,
+            topics,
+            internalTopics,
+            isFirstStart ? new ReportLogs.FirstStart(diverged, samples) : null));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.record.HistoryPosition.Mark;
+import io.millrace.server.history.PositionFile.Content;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +24,15 @@ class PositionFileTest {
 
   @Test
   void directoryThatIsStaleOrHasNoFile_doesNotHideTheNewestPosition() throws IOException {
-    PositionFile.write(one, OLD);
-    PositionFile.write(other, NEW);
+    PositionFile.write(one, new Content(OLD, false));
+    PositionFile.write(other, new Content(NEW, false));
 
-    assertThat(PositionFile.readNewest(List.of(one, other, one.resolve("none")))).isEqualTo(NEW);
+    assertThat(readNewest(List.of(one, other, one.resolve("none")))).isEqualTo(NEW);
   }
 
   @Test
   void fileThatIsFlippedOrCutAtAnyByte_isIgnored() throws IOException {
-    PositionFile.write(one, NEW);
+    PositionFile.write(one, new Content(NEW, false));
     Path file = one.resolve(PositionFile.NAME);
     byte[] whole = Files.readAllBytes(file);
 
@@ -40,15 +41,20 @@ class PositionFileTest {
       flipped[i] ^= 1;
       for (byte[] damaged : List.of(flipped, Arrays.copyOf(whole, i))) {
         Files.write(file, damaged);
-        assertThat(PositionFile.readNewest(List.of(one))).isEqualTo(HistoryPosition.NONE);
+        assertThat(readNewest(List.of(one))).isEqualTo(HistoryPosition.NONE);
       }
     }
   }
 
   @Test
   void closedWriter_hasStoredTheLastPosition() {
-    new PositionWriter(1, one, () -> NEW).close().join();
+    new PositionWriter(1, one, () -> new Content(NEW, true)).close().join();
 
-    assertThat(PositionFile.readNewest(List.of(one))).isEqualTo(NEW);
+    assertThat(readNewest(List.of(one))).isEqualTo(NEW);
+    assertThat(PositionFile.readAll(List.of(one))).containsExactly(new Content(NEW, true));
+  }
+
+  private static HistoryPosition readNewest(List<Path> directories) {
+    return PositionFile.newest(PositionFile.readAll(directories));
   }
 }

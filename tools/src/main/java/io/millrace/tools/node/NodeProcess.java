@@ -150,6 +150,9 @@ public final class NodeProcess {
 
   /** Writes the progress of the start to the state file. */
   private final class Told implements NodeProgress {
+    private static final String REPAIR =
+        "waiting for a repair, because the metadata quorum has gone back in time."
+            + " 'millrace cluster status' shows what to do";
 
     @Override
     public void step(String what) {
@@ -186,6 +189,10 @@ public final class NodeProcess {
           (addresses.isEmpty() ? "Ready as a controller" : "Ready for clients at " + addresses)
               + ". Ctrl-C stops the node."
               + node.consoleUrl().map(url -> " Web console: " + url).orElse(""));
+      node.metadata()
+          .history()
+          .diverged()
+          .thenRunAsync(() -> tell(NodeState.Phase.WAITING, REPAIR));
     }
   }
 }
