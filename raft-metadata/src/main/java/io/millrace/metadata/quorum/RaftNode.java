@@ -467,8 +467,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
    * If a close begins just before the applier thread throws, Ratis 3.3.0 retries that command
    * forever, and the close never ends.
    */
-  private static void awaitOwnCloseAfterFailure(RaftServer.Division division) {
-    var machine = (MetadataStateMachine) division.getStateMachine();
+  private void awaitOwnCloseAfterFailure(RaftServer.Division division) {
     for (int i = 0; i < FAILURE_POLLS && machine.hasFailed() && division.getInfo().isAlive(); i++) {
       LockSupport.parkNanos(FAILURE_POLL_NANOS);
     }
