@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
@@ -37,12 +38,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NullUnmarked
 class DamagedFilesTest {
   private static final String TOPIC_ID = "orders-3/partition.metadata";
+  private static final String CHECKPOINT = "offsets-checkpoint";
   private static final String MARKER = ".clean-shutdown";
 
   private enum Ending {
     STOP,
     KILL,
     POWER_CUT
+  }
+
+  private interface Loss {
+    void applyTo(History history) throws IOException;
   }
 
   /** What clients can find out about a log. */
@@ -182,6 +188,22 @@ class DamagedFilesTest {
         assertThat(seen).isEqualTo(expected);
       }
       return fixture.log.damage();
+    }
+
+    List<String> segments() {
+      return intact.keySet().stream().filter(file -> file.endsWith(".log")).toList();
+    }
+
+    String lastSegment() {
+      return segments().get(segments().size() - 1);
+    }
+
+    void putAll(String pattern, byte[] content) throws IOException {
+      for (String file : intact.keySet()) {
+        if (file.matches(pattern)) {
+          put(file, content);
+        }
+      }
     }
 
     void put(String file, byte[] content) throws IOException {
@@ -350,6 +372,110 @@ class DamagedFilesTest {
       assertThat(history.fixture.manager.logs()).allMatch(log -> log.id().equals(ID));
       history.fixture.manager.abandon();
     }
+  }
+
+  @Test
+  void missingTopicId_isWrittenAgainAfterACleanStop() throws IOException {
+    History history = harmed(Ending.STOP, TOPIC_ID, Harm.MISSING);
+
+    assertThat(history.start()).isNull();
+
+    history.fixture.disk.crash();
+    assertThat(AtomicFile.read(history.fixture.disk, TOPIC_ID))
+        .isEqualTo(history.intact.get(TOPIC_ID));
+  }
+
+  @Test
+  void missingTopicId_staysMissingIfASegmentDiffersFromTheCheckpoint() throws IOException {
+    for (String segment : new History(Ending.STOP).segments()) {
+      History history = harmed(Ending.STOP, TOPIC_ID, Harm.MISSING);
+      history.put(segment, Harm.CUT_SHORT.of(history.intact.get(segment), null));
+
+      assertThat(history.start()).contains("partition.metadata is missing");
+      assertThat(history.fixture.disk.exists(TOPIC_ID)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
+  void lostCheckpoint_hidesNoLostRecords(Harm harm) throws IOException {
+    Map<String, Loss> losses =
+        Map.of(
+            "directory", history -> history.fixture.disk.delete(ID.directoryName()),
+            "all files", history -> history.putAll("orders-3/.*", null),
+            "all segments", history -> history.putAll(".*\\.log", null),
+            "all bytes", history -> history.putAll(".*\\.log", new byte[0]),
+            "first segment", history -> history.put(history.segments().get(0), null),
+            "last bytes", history -> history.put(history.lastSegment(), new byte[0]));
+    for (Map.Entry<String, Loss> loss : losses.entrySet()) {
+      History history = harmed(Ending.STOP, CHECKPOINT, harm);
+      loss.getValue().applyTo(history);
+
+      assertThat(history.start()).as(loss.getKey()).contains(ID.directoryName());
+      history.stop();
+      assertThat(history.start()).as("%s, at the next start", loss.getKey()).isNotNull();
+      history.fixture.manager.abandon();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Ending.class)
+  void copyFromBeforeATruncation_isNoDamage(Ending ending) throws IOException {
+    LogFixture fixture = new LogFixture();
+    List.of("a", "b", "c").forEach(fixture::append);
+    fixture.log.setHighWatermark(1);
+    fixture.stopAndReopen();
+    byte[] copy = AtomicFile.read(fixture.disk, CHECKPOINT + ".copy");
+    fixture.log.truncateTo(1);
+    fixture.run();
+
+    reopenWithOnly(copy, fixture, ending);
+
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
+    assertThat(fixture.manager.logs())
+        .singleElement()
+        .matches(log -> log.damage() == null && log.logEndOffset() == 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Ending.class)
+  void copyFromBeforeATopicWasDeleted_isNoDamage(Ending ending) throws IOException {
+    TopicPartitionId next = new TopicPartitionId(new Uuid(7, 7), ID.topic(), ID.partition());
+    for (Set<TopicPartitionId> replicas : List.of(Set.<TopicPartitionId>of(), Set.of(next))) {
+      LogFixture fixture = new LogFixture();
+      fixture.append("a");
+      fixture.log.setHighWatermark(1);
+      fixture.stopAndReopen();
+      byte[] copy = AtomicFile.read(fixture.disk, CHECKPOINT + ".copy");
+      fixture.manager.delete(ID);
+      fixture.run();
+      replicas.forEach(id -> fixture.manager.getOrCreate(id, fixture.config));
+      fixture.clock.advanceMillis(120_000);
+      fixture.run();
+
+      reopenWithOnly(copy, fixture, ending);
+
+      for (TopicPartitionId id : replicas) {
+        assertThat(fixture.manager.getOrCreate(id, fixture.config).damage()).isNull();
+      }
+      fixture.manager.forgetMissingLogs(replicas);
+      assertThat(fixture.manager.damagedLogs()).isEmpty();
+    }
+  }
+
+  private static void reopenWithOnly(byte[] copy, LogFixture fixture, Ending ending)
+      throws IOException {
+    switch (ending) {
+      case STOP -> {
+        fixture.manager.shutdown();
+        fixture.run();
+      }
+      case KILL -> fixture.disk.kill();
+      case POWER_CUT -> fixture.disk.crash();
+    }
+    fixture.disk.delete(CHECKPOINT);
+    AtomicFile.write(fixture.disk, "", CHECKPOINT + ".copy", copy);
+    fixture.reopenDirectory();
   }
 
   @Test

@@ -68,10 +68,11 @@ final class DirectoryOpener {
   private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
   private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
-  /** Whether the checkpoint is missing or damaged. Any record may then have been flushed. */
+  /**
+   * Whether the checkpoint is missing or damaged. Its copy stands in, but any later record may have
+   * been flushed too.
+   */
   private boolean checkpointLost;
-
-  private Map<String, OffsetsCheckpoint.Entry> checkpointCopy = Map.of();
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
@@ -125,11 +126,9 @@ final class DirectoryOpener {
     boolean isMarked = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
-    Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? new HashMap<>() : stored;
+    Map<String, OffsetsCheckpoint.Entry> checkpoint =
+        stored == null ? new HashMap<>(new OffsetsCheckpoint(storage).readCopy()) : stored;
     checkpointLost = stored == null;
-    if (checkpointLost) {
-      checkpointCopy = new OffsetsCheckpoint(storage).readCopy();
-    }
     boolean agrees = checkpointLost || new OffsetsCheckpoint(storage).reconcile(checkpoint);
     journal = runtime.journal().open(isMarked, this::createAgain, runtime.parallel());
     boolean clean = isMarked && agrees && !runtime.journal().wasRunning();
@@ -150,6 +149,7 @@ final class DirectoryOpener {
       storage.syncDirectory("");
     }
 
+    boolean isExact = clean && !checkpointLost;
     AtomicInteger count = new AtomicInteger();
     List<String> names = storage.list("");
     KeptLogs kept = runtime.catalog().kept();
@@ -160,10 +160,10 @@ final class DirectoryOpener {
     parallel.forEach(
         names,
         name -> {
-          boolean isKnownLog = clean && checkpoint.containsKey(name);
+          boolean isKnownLog = isExact && checkpoint.containsKey(name);
           if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
             storage.delete(name);
-          } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
+          } else if (looksLikePartition(name) && open(runtime, name, isExact, checkpoint)) {
             count.incrementAndGet();
           }
         });
@@ -173,7 +173,7 @@ final class DirectoryOpener {
         .forEach(unreadable::add);
     findMissing(runtime, names, checkpoint.values());
     storage.syncDirectory("");
-    if (!clean || checkpointLost) {
+    if (!isExact) {
       // After an interrupted truncation, a log may end below its checkpointed recovery point. New
       // appends must not count as flushed.
       runtime.checkpointNow();
@@ -254,7 +254,12 @@ final class DirectoryOpener {
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 
-  /** Opens a log, and returns whether it is in service. Runs for several logs in parallel. */
+  /**
+   * Opens a log, and returns whether it is in service. Runs for several logs in parallel.
+   *
+   * @param clean whether the checkpoint is that of a clean stop, and so names exactly the logs that
+   *     are here
+   */
   private boolean open(
       DirectoryRuntime runtime,
       String name,
@@ -275,8 +280,8 @@ final class DirectoryOpener {
         id = PartitionMetadata.read(storage, name);
         occupant = id == null ? Occupant.of(storage, name) : Occupant.LOG;
       }
-      if (id == null && occupant == Occupant.LOG && clean && known != null) {
-        id = known.id(); // after a clean stop, the checkpoint names exactly the logs that are here
+      if (id == null && clean && known != null && isLogOf(known, occupant)) {
+        id = known.id();
         PartitionMetadata.restore(storage, id);
       }
     } catch (IOException e) {
@@ -333,8 +338,8 @@ final class DirectoryOpener {
               storage,
               id,
               config.defaults(),
-              clean && !checkpointLost,
-              checkpointLost ? checkpointCopy.get(name) : known,
+              clean,
+              known,
               durableEnd,
               clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover(config.producers().budget()));
@@ -359,6 +364,17 @@ final class DirectoryOpener {
           UNREADABLE);
     }
     return false;
+  }
+
+  /**
+   * Whether a directory without a readable {@link PartitionMetadata#FILE} is the log that a clean
+   * stop left. Without any such file, the segments may be those of another program.
+   */
+  private boolean isLogOf(OffsetsCheckpoint.Entry known, Occupant occupant) throws IOException {
+    return occupant == Occupant.LOG
+        || (occupant == Occupant.UNMARKED
+            && !hasNote(known.id().directoryName())
+            && LogRecovery.matches(storage, known));
   }
 
   /** For a directory without a readable {@link PartitionMetadata#FILE}. */

@@ -15,6 +15,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentLoader;
 import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -478,6 +479,31 @@ public final class LogRecovery {
   public static long indexedEnd(LogStorage storage, String directory) throws IOException {
     List<Long> indexed = bases(storage.list(directory), SegmentFiles.INDEX);
     return indexed.isEmpty() ? 0 : indexed.get(indexed.size() - 1);
+  }
+
+  /** Whether the segments of a log have exactly the size and the end that its entry names. */
+  @Internal
+  public static boolean matches(LogStorage storage, OffsetsCheckpoint.Entry entry)
+      throws IOException {
+    String directory = entry.id().directoryName();
+    List<Long> bases = bases(storage.list(directory), SegmentFiles.LOG);
+    long bytes = 0;
+    for (long base : bases) {
+      String path = AtomicFile.join(directory, SegmentFiles.name(base, SegmentFiles.LOG));
+      try (LogFile file = storage.open(path, false)) {
+        bytes += file.size();
+      }
+    }
+    if (bases.isEmpty() || bytes != entry.sizeInBytes()) {
+      return false;
+    }
+    try {
+      SegmentLoader.checkEnd(
+          storage, directory, bases.get(bases.size() - 1), entry.recoveryPoint());
+      return true;
+    } catch (DamagedSegmentException endsElsewhere) {
+      return false;
+    }
   }
 
   /** Whether a flush has written leader epochs to a directory, so that its records were durable. */

@@ -118,8 +118,9 @@ public final class OffsetsCheckpoint {
   }
 
   /**
-   * The log starts and high watermarks in the copy, by directory name. The rest is left out:
-   * earlier releases do not update the copy, and old sizes would look like damage.
+   * The log starts and high watermarks in the copy, by directory name. Each log counts as flushed
+   * up to its high watermark. The rest is left out, because nothing confirms that the copy is
+   * current: an old size, or an end that was truncated since, would look like damage.
    */
   public Map<String, Entry> readCopy() throws IOException {
     Map<String, Entry> entries = read(COPY);
@@ -127,7 +128,8 @@ public final class OffsetsCheckpoint {
       return Map.of();
     }
     entries.replaceAll(
-        (name, old) -> new Entry(old.id(), 0, old.highWatermark(), old.logStart(), 0, -1));
+        (name, old) ->
+            new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1));
     return entries;
   }
 

@@ -80,11 +80,16 @@ public final class PartitionMetadata {
     }
   }
 
-  /** Replaces a damaged file, and returns once that is durable. */
+  /** Replaces a missing or damaged file, and returns once that is durable. */
   public static void restore(LogStorage storage, TopicPartitionId id) throws IOException {
-    LOG.warn("replacing a damaged {} path={}/{}", FILE, storage.describe(), id.directoryName());
-    write(storage, id); // in place: a directory without the file is not taken for a log
-    force(storage, id.directoryName());
+    String directory = id.directoryName();
+    LOG.warn("replacing a missing or damaged {} path={}/{}", FILE, storage.describe(), directory);
+    if (storage.exists(AtomicFile.join(directory, FILE))) {
+      write(storage, id); // in place: a directory without the file is not taken for a log
+      force(storage, directory);
+    } else {
+      replace(storage, directory, id.topicId());
+    }
   }
 
   /** Durably gives the log in any directory another topic id. */
