@@ -238,6 +238,40 @@ class DamagedNodeFilesTest {
   }
 
   @Test
+  void lostCheckpoint_hidesNoLostReplica() throws Exception {
+    one.restore(SavedNodes.STOPPED);
+    Path replica = one.home().resolve(SavedNodes.TOPIC + "-0");
+    Files.write(one.home().resolve("offsets-checkpoint"), new byte[0]);
+    Files.move(replica, directory.resolve("lost"));
+
+    one.start();
+
+    awaitDamage(replica + " cannot be recovered: the directory is missing");
+  }
+
+  @Test
+  void missingTopicId_isWrittenAgain_orTheFindingSaysHow() throws Exception {
+    for (String ending : List.of(SavedNodes.STOPPED, SavedNodes.KILLED)) {
+      one.restore(ending);
+      Files.delete(one.home().resolve(SavedNodes.TOPIC + "-0/partition.metadata"));
+
+      one.start();
+
+      if (ending.equals(SavedNodes.STOPPED)) {
+        one.assertFirstServes(one.partitions());
+      } else {
+        awaitDamage("the two lines 'version: 0' and 'topic_id: ");
+      }
+    }
+  }
+
+  private static void awaitDamage(String text) {
+    one.health.awaitFound(Check.REPLICA_DAMAGED);
+    assertThat(one.health.report().findings())
+        .anyMatch(found -> found.is(Check.REPLICA_DAMAGED) && found.cause().contains(text));
+  }
+
+  @Test
   void lostJournal_isAFinding_untilItsNoteIsDeleted() throws Exception {
     one.restore(SavedNodes.KILLED);
     Files.delete(one.home().resolve("journal.0"));

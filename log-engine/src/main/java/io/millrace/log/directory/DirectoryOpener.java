@@ -335,13 +335,7 @@ final class DirectoryOpener {
       }
       LogRecovery recovery =
           new LogRecovery(
-              storage,
-              id,
-              config.defaults(),
-              clean,
-              known,
-              durableEnd,
-              clock.wallMillis());
+              storage, id, config.defaults(), clean, known, durableEnd, clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover(config.producers().budget()));
       PartitionMetadata.addChecksum(storage, id);
       return true;

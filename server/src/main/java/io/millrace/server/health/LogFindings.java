@@ -8,16 +8,16 @@ import io.millrace.health.Subject;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicsImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -54,15 +54,15 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
   }
 
   public void replicas(Consumer<Finding> out) {
-    Set<TopicPartitionId> damaged = new HashSet<>(logs.damagedLogs().keySet());
-    logs.logs().stream().filter(log -> log.damage() != null).forEach(log -> damaged.add(log.id()));
-    damaged.removeIf(this::isStray);
-    for (TopicPartitionId id : damaged) {
-      out.accept(
-          Check.REPLICA_DAMAGED.found(
-              Subject.ofReplica(nodeId, id.topic()),
-              id.topic() + "-" + id.partition() + " is damaged on broker " + nodeId));
+    Map<TopicPartitionId, String> damaged = new HashMap<>(logs.damagedLogs());
+    for (PartitionLog log : logs.logs()) {
+      String damage = log.damage();
+      if (damage != null) {
+        damaged.putIfAbsent(log.id(), damage);
+      }
     }
+    damaged.keySet().removeIf(this::isStray);
+    damaged.forEach((id, damage) -> out.accept(damaged(id, damage)));
 
     TopicsImage topics = image.get().topics();
     Map<String, List<SetAsideLog>> setAside =
@@ -70,6 +70,15 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
             .collect(
                 Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
     setAside.forEach((topic, ofTopic) -> out.accept(setAside(topic, ofTopic)));
+  }
+
+  private Finding damaged(TopicPartitionId id, String damage) {
+    String name = id.directoryName();
+    // A note from before an undelete can have the name of another topic, which must stay hidden.
+    boolean namesThisLog = damage.contains("/" + name + "/") || damage.contains("/" + name + " ");
+    return Check.REPLICA_DAMAGED.found(
+        Subject.ofReplica(nodeId, id.topic()),
+        name + " is damaged on broker " + nodeId + (namesThisLog ? ": " + damage : ""));
   }
 
   private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
