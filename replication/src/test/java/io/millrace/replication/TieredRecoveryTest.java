@@ -171,11 +171,27 @@ class TieredRecoveryTest {
     upload(2);
     upload(2);
     cluster.restartWith(old, 100);
+    cluster.pass(5);
+    assertThat(cluster.status().lastError()).contains("storage repair");
 
     assertThat(cluster.repair().isDraft()).isFalse();
 
     upload(3);
+    assertThat(cluster.status().lastError()).isNull();
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 9));
+  }
+
+  @Test
+  void metadataWithoutUploads_askForARepair_onlyUntilItIsDone() {
+    upload(5);
+    cluster.restartWith(RemoteLog.NONE, 100);
+    cluster.pass(5);
+    assertThat(cluster.status().lastError()).contains("Nothing is uploaded or deleted");
+
+    cluster.repair();
+    cluster.pass(5);
+
+    assertThat(cluster.status().lastError()).isNull();
   }
 
   @ParameterizedTest

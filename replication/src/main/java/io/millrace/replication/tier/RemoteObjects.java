@@ -91,7 +91,7 @@ public final class RemoteObjects {
             page -> {
               for (ListedObject mark : page) {
                 if (sequenceOfKey(mark.key()) > sequence) {
-                  throw new IllegalStateException(
+                  throw new StoreAheadException(
                       "the store has "
                           + mark.key()
                           + ", but the metadata end at manifest "

@@ -22,6 +22,7 @@ final class TierErrors {
   private long uploads;
   private long reads;
   private @Nullable String last;
+  private boolean lastAsksForRepair;
   private long lastNanos;
   private long loggedNanos;
 
@@ -44,6 +45,16 @@ final class TierErrors {
     note("read", failure);
   }
 
+  /**
+   * Withdraws a call for a repair, because a new leader has found that the metadata have the newest
+   * manifest. An object that is still lost is reported again by its next read.
+   */
+  synchronized void metadataAreCurrent() {
+    if (lastAsksForRepair) {
+      last = null;
+    }
+  }
+
   synchronized long uploads() {
     return uploads;
   }
@@ -58,6 +69,11 @@ final class TierErrors {
   }
 
   static String describe(Throwable failure) {
+    Throwable cause = unwrap(failure);
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+
+  private static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof CompletionException
             || cause instanceof ExecutionException
@@ -65,7 +81,7 @@ final class TierErrors {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    return cause;
   }
 
   private void note(String action, Throwable failure) {
@@ -81,5 +97,6 @@ final class TierErrors {
           "cannot {} remote storage, will try again partition={} reason={}", action, id, reason);
     }
     last = reason;
+    lastAsksForRepair = StoreException.isLost(failure) || unwrap(failure) instanceof StoreAheadException;
   }
 }

@@ -259,6 +259,9 @@ final class Uploader {
   }
 
   private void onMarked(RemoteLog remote) {
+    if (marked == null) {
+      tier.errors.metadataAreCurrent();
+    }
     ManifestWriter writer =
         proposal != null && proposal.wanted.manifest().equals(remote.manifest())
             ? proposal.writer
