@@ -179,6 +179,12 @@ public enum Check {
       "The backup of {topic} falls behind, or reads of old records fail.",
       "Look at the uploads of each partition.",
       "millrace topics describe {topic}"),
+  UPLOADS_UNLISTED(
+      Severity.PROBLEM,
+      "topics with uploaded records that the metadata do not list",
+      "Consumers of {topic} cannot read the records that are only in the object store.",
+      "Turn tiering on with the command below. Then run 'millrace storage repair'.",
+      "millrace configs alter --topic {topic} remote.storage.enable=true"),
   STRAY_OBJECTS(
       Severity.WARNING,
       "unknown topics in the object store",
@@ -238,6 +244,12 @@ public enum Check {
       "Consumers of {topic} with read_committed get no newer records.",
       "Find the producer, and abort its transaction if it will not finish. If it is not listed, add --hanging.",
       "millrace transactions list"),
+  GROUP_AHEAD(
+      Severity.WARNING,
+      "groups with an offset beyond the end of a partition",
+      "They can skip the next records of {topic} without an error.",
+      "Stop the group, and set these partitions back with 'millrace groups reset-offsets'. Do so soon: this warning ends when the partition reaches the offset.",
+      "millrace groups describe {group}"),
   GROUP_BEHIND(
       Severity.WARNING,
       "groups that are behind",

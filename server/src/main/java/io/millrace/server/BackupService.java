@@ -58,6 +58,7 @@ final class BackupService implements NodeService {
 
       context.health().add("its uploads", new StorageFindings(led, upkeep::failures));
       context.health().add("the topics in the store", upkeep::reportUnknownTopics);
+      context.health().add("the records in the store", upkeep::reportUnlistedUploads);
       upkeep.start(context.config(), groups, led, context.metrics());
       var schemas = new SchemaBackup(store, context.schemaLog());
       context.schemaBackup(schemas);

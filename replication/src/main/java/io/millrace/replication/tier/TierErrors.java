@@ -97,6 +97,7 @@ final class TierErrors {
           "cannot {} remote storage, will try again partition={} reason={}", action, id, reason);
     }
     last = reason;
-    lastAsksForRepair = StoreException.isLost(failure) || unwrap(failure) instanceof StoreAheadException;
+    lastAsksForRepair =
+        StoreException.isLost(failure) || unwrap(failure) instanceof StoreAheadException;
   }
 }

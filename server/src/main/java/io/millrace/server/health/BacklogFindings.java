@@ -6,6 +6,7 @@ import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.server.measure.Backlog;
 import io.millrace.server.measure.GroupLags;
+import io.millrace.server.measure.OffsetAhead;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,6 +21,7 @@ public record BacklogFindings(int nodeId, Supplier<GroupLags.Lags> lags, long ma
   public void report(Consumer<Finding> out) {
     GroupLags.Lags measured = lags.get();
     measured.backlogs().forEach(backlog -> judge(backlog, out));
+    measured.ahead().forEach(offset -> out.accept(finding(offset)));
     if (!measured.complete() || measured.dropped() > 0) {
       String reason = measured.complete() ? ", because they exceed http.metrics.max.series" : "";
       out.accept(
@@ -27,6 +29,18 @@ public record BacklogFindings(int nodeId, Supplier<GroupLags.Lags> lags, long ma
               Subject.ofNode(nodeId),
               "Broker " + nodeId + " could not check all its groups and queues" + reason));
     }
+  }
+
+  private static Finding finding(OffsetAhead offset) {
+    return Check.GROUP_AHEAD.found(
+        Subject.ofGroup(offset.group(), offset.topic()),
+        "Group '%s' has committed offset %s in %s-%s, which ends at %s"
+            .formatted(
+                offset.group(),
+                offset.committed(),
+                offset.topic(),
+                offset.partition(),
+                offset.end()));
   }
 
   private void judge(Backlog backlog, Consumer<Finding> out) {

@@ -1,8 +1,10 @@
 package io.millrace.server.measure;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.Futures;
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
@@ -53,9 +55,23 @@ public final class GroupLags {
   /**
    * @param records the sum of all lags, also of those that were dropped
    * @param dropped the number of backlogs over the limit
+   * @param ahead at most as many as the limit of backlogs
    */
   public record Lags(
-      List<Backlog> backlogs, long records, long queueDepth, int dropped, boolean complete) {
+      List<Backlog> backlogs,
+      long records,
+      long queueDepth,
+      int dropped,
+      boolean complete,
+      @Internal List<OffsetAhead> ahead) {
+
+    @Internal
+    public Lags {}
+
+    public Lags(
+        List<Backlog> backlogs, long records, long queueDepth, int dropped, boolean complete) {
+      this(backlogs, records, queueDepth, dropped, complete, List.of());
+    }
 
     /** The lag of each consumer group, and the depth and age of each queue. */
     public List<Sample> samples() {
@@ -105,6 +121,7 @@ public final class GroupLags {
     private final long deadlineNanos;
     private final int maxBacklogs;
     private final List<Backlog> backlogs = new ArrayList<>();
+    private final List<OffsetAhead> ahead = new ArrayList<>();
     private final UnreadRecords unread = new UnreadRecords(brokers, clock);
 
     /** The groups that read whole topics, unlike those that only store offsets. */
@@ -141,7 +158,7 @@ public final class GroupLags {
         LOG.debug("cannot measure the lag of all groups", e);
         complete = false;
       }
-      return new Lags(backlogs, records, queueDepth, dropped, complete);
+      return new Lags(backlogs, records, queueDepth, dropped, complete, ahead);
     }
 
     private void measureConsumers(List<String> ids) {
@@ -167,6 +184,16 @@ public final class GroupLags {
       List<Backlog> measured = await(unread.measure(all));
       complete &= measured.size() == all.size();
       measured.forEach(this::add);
+      await(unread.ahead(all.stream().filter(group -> !isMirror(group.topic())).toList())).stream()
+          .limit(maxBacklogs - ahead.size())
+          .forEach(ahead::add);
+    }
+
+    /** A mirror gets the records that a group has read in the source at the same offsets. */
+    private boolean isMirror(String name) {
+      MetadataImage image = brokers.image().get();
+      TopicImage topic = image.topics().topic(name);
+      return topic != null && image.links().isCopy(topic.id());
     }
 
     /** Includes partitions without a commit, because a consumer can hang on its first record. */

@@ -58,6 +58,36 @@ final class UnreadRecords {
         .thenCompose(done -> addAges(groups.stream().filter(this::isKnown).toList()));
   }
 
+  /**
+   * The offsets that are beyond the end of their partitions; call {@link #measure} first. A
+   * remembered end can be older than the offset, so the leader is asked again. A new leader does
+   * not answer while its high watermark lags.
+   */
+  CompletableFuture<List<OffsetAhead>> ahead(List<Progress> groups) {
+    Set<Asked> suspects =
+        groups.stream()
+            .flatMap(group -> ahead(group, ends))
+            .map(one -> new Asked(one.topic(), one.partition()))
+            .collect(Collectors.toSet());
+    return leaders
+        .of(suspects, PartitionEnds.LATEST)
+        .thenApply(current -> groups.stream().flatMap(group -> ahead(group, current)).toList());
+  }
+
+  private static Stream<OffsetAhead> ahead(Progress group, Map<Asked, Long> ends) {
+    return group
+        .partitions()
+        .map(
+            one ->
+                new OffsetAhead(
+                    group.group,
+                    group.topic,
+                    one.partition(),
+                    group.offsets.getOrDefault(one.partition(), -1L),
+                    ends.getOrDefault(one, Long.MAX_VALUE)))
+        .filter(one -> one.committed() > one.end());
+  }
+
   private boolean isKnown(Progress group) {
     return group.partitions().allMatch(one -> starts.containsKey(one) && ends.containsKey(one));
   }

@@ -43,7 +43,7 @@ public final class StorageUpkeep implements AutoCloseable {
   private static final long TOPIC_CHECK_MS = 500;
 
   /** One for each job, so that a long sweep cannot delay the heartbeat. */
-  private static final int THREADS = 6;
+  private static final int THREADS = 7;
 
   private interface Job {
     void run() throws IOException;
@@ -53,6 +53,7 @@ public final class StorageUpkeep implements AutoCloseable {
   private final ClusterStore store;
   private final Clock clock;
   private final ScheduledExecutorService threads;
+  private final UnlistedUploads unlisted;
   private final Map<String, String> failing = new ConcurrentHashMap<>();
 
   /** What the last sweep of this broker has left alone. */
@@ -66,6 +67,7 @@ public final class StorageUpkeep implements AutoCloseable {
     this.nodeId = nodeId;
     this.store = store;
     this.clock = clock;
+    this.unlisted = new UnlistedUploads(store);
     this.nextSweepNanos = clock.monotonicNanos();
     this.threads =
         Executors.newScheduledThreadPool(
@@ -81,6 +83,7 @@ public final class StorageUpkeep implements AutoCloseable {
       NodeConfig config, GroupProgress groups, LedPartitions led, ServerMetrics metrics) {
     startBackupsAndSweep(config, groups, metrics);
     schedule("recovery", TOPIC_CHECK_MS, new RecoveredManifests(store, led, clock)::run, metrics);
+    repeat("topic-search", store.leaseMs(), onFirstBrokers(1, this::searchUnlistedUploads));
   }
 
   /**
@@ -137,20 +140,48 @@ public final class StorageUpkeep implements AutoCloseable {
     }
   }
 
+  /** Reports the topics whose records in the store the metadata do not know. */
+  @Internal
+  public void reportUnlistedUploads(Consumer<Finding> out) {
+    if (isAmongFirstBrokers(1)) {
+      unlisted.report(out);
+    }
+  }
+
+  /** Recovered metadata can be older than the cluster's first tiered topic. */
+  private void searchUnlistedUploads() throws IOException {
+    if (isOn(Feature.TIERED_STORAGE) || isOn(Feature.QUORUM_RECOVERY)) {
+      unlisted.search();
+    }
+  }
+
+  private boolean isOn(Feature feature) {
+    return feature.level(store.metadata().image()) > 0;
+  }
+
   private void schedule(String name, long intervalMs, Job job, ServerMetrics metrics) {
     metrics.add(
         Metric.REMOTE_JOB_FAILING.with(name),
         "remote-" + name + "-failing",
         () -> failing.containsKey(name) ? 1 : 0);
+    repeat(
+        name,
+        intervalMs,
+        () -> {
+          if (isOn(Feature.TIERED_STORAGE)) {
+            job.run();
+          }
+        });
+  }
+
+  private void repeat(String name, long intervalMs, Job job) {
     threads.scheduleWithFixedDelay(
         () -> run(name, job), TOPIC_CHECK_MS, intervalMs, TimeUnit.MILLISECONDS);
   }
 
   private void run(String name, Job job) {
     try {
-      if (Feature.TIERED_STORAGE.level(store.metadata().image()) > 0) {
-        job.run();
-      }
+      job.run();
       if (failing.remove(name) != null) {
         LOG.info("a job on the object store has stopped failing, job={}", name);
       }
@@ -167,14 +198,18 @@ public final class StorageUpkeep implements AutoCloseable {
 
   private Job onFirstBrokers(int count, Job job) {
     return () -> {
-      var brokers = store.metadata().image().cluster().brokers().values();
-      if (StreamSupport.stream(brokers.spliterator(), false)
-          .filter(BrokerImage::isActive)
-          .limit(count)
-          .anyMatch(broker -> broker.id() == nodeId)) {
+      if (isAmongFirstBrokers(count)) {
         job.run();
       }
     };
+  }
+
+  private boolean isAmongFirstBrokers(int count) {
+    var brokers = store.metadata().image().cluster().brokers().values();
+    return StreamSupport.stream(brokers.spliterator(), false)
+        .filter(BrokerImage::isActive)
+        .limit(count)
+        .anyMatch(broker -> broker.id() == nodeId);
   }
 
   private void sweepIfDue(long backupIntervalMs) throws IOException {

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.Purge;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.kv.QuorumStatus;
@@ -54,12 +55,17 @@ final class FakeCluster implements ClusterMetadata {
   }
 
   void createTopic(Uuid id) {
+    createTopic(id, RemoteLog.NONE);
+  }
+
+  void createTopic(Uuid id, RemoteLog remote) {
     topics =
         topics.with(
             new TopicImage(
                 id,
                 id.toString(),
-                List.of(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0))));
+                List.of(
+                    new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0).withRemote(remote))));
   }
 
   /** Begins the grace period of the only topic. */

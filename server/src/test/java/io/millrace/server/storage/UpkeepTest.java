@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualClock;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.protocol.Uuid;
@@ -15,6 +18,7 @@ import io.millrace.store.ObjectContent;
 import io.millrace.store.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UpkeepTest {
   private static final Uuid TOPIC = new Uuid(1, 2);
@@ -67,6 +73,41 @@ class UpkeepTest {
 
     assertThat(keys("topics/"))
         .containsExactly(SEGMENT, "topics/" + unknown + "/0/a.log", "topics/notes/a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void uploadsOfATopicThatWasNeverTiered_areReported_alsoDuringAHold(int otherTopics)
+      throws IOException {
+    Uuid turnedOff = new Uuid(3, 4);
+    Uuid neverCommitted = new Uuid(5, 6);
+    cluster.createTopic(TOPIC);
+    cluster.createTopic(turnedOff, RemoteLog.NONE.ended());
+    cluster.createTopic(neverCommitted);
+    IntStream.range(0, otherTopics).forEach(i -> cluster.createTopic(new Uuid(7, i)));
+    put(
+        SEGMENT,
+        "topics/" + TOPIC + "/0/committed/a",
+        "topics/" + turnedOff + "/0/committed/a",
+        "topics/" + neverCommitted + "/0/a.log");
+    store.hold(StorageHold.RECOVERY);
+    var unlisted = new UnlistedUploads(store);
+    List<Finding> findings = new ArrayList<>();
+
+    unlisted.search();
+    unlisted.search();
+    unlisted.report(findings::add);
+
+    assertThat(findings)
+        .extracting(Finding::subject)
+        .containsExactly(Subject.ofTopic(TOPIC.toString()));
+
+    cluster.createTopic(TOPIC, new RemoteLog(1, "a", 0, 1, 0, 1));
+    store.hold(StorageHold.NONE);
+    findings.clear();
+    unlisted.report(findings::add);
+
+    assertThat(findings).isEmpty();
   }
 
   @Test

@@ -58,6 +58,7 @@ final class BadStates {
       List.of(
           new State("GroupBehind", BadStates::deadConsumer, Check.GROUP_BEHIND),
           new State("GroupBehind", BadStates::consumerThatNeverCommits, Check.GROUP_BEHIND),
+          new State("Finding", BadStates::offsetBeyondTheEnd, Check.GROUP_AHEAD),
           new State("QueueBehind", BadStates::queueWithoutReceivers, Check.QUEUE_BEHIND),
           new State("Finding", BadStates::openTransaction, Check.TRANSACTION_HANGING),
           new State("Finding", BadStates::connectorWithoutWorker, Check.CONNECTOR),
@@ -111,13 +112,19 @@ final class BadStates {
 
   private static Runnable deadConsumer(WatchedCluster cluster) {
     cluster.create("shop-orders");
-    commit(cluster, 0);
+    commit(cluster, "shop-orders", 0);
     cluster.send("shop-orders", "k", "v");
-    return () -> commit(cluster, 1);
+    return () -> commit(cluster, "shop-orders", 1);
   }
 
-  private static void commit(WatchedCluster cluster, long offset) {
-    var partition = new TopicPartition("shop-orders", 0);
+  private static Runnable offsetBeyondTheEnd(WatchedCluster cluster) {
+    cluster.create("shop-refunds");
+    commit(cluster, "shop-refunds", 25);
+    return () -> commit(cluster, "shop-refunds", 0);
+  }
+
+  private static void commit(WatchedCluster cluster, String topic, long offset) {
+    var partition = new TopicPartition(topic, 0);
     cluster
         .admin
         .alterGroupOffsets("shop-billing", Map.of(partition, new OffsetAndMetadata(offset)))

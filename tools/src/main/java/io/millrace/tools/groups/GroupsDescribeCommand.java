@@ -153,6 +153,14 @@ final class GroupsDescribeCommand implements Callable<Integer> {
                 + " of the lag were deleted; the log now starts at "
                 + offsets.start());
       }
+      OffsetAndMetadata committed = row.committed();
+      if (offsets != null && committed != null && committed.offset() > offsets.end()) {
+        console.say(
+            row.partition()
+                + ": the committed offset is beyond the end, so the group can skip the next "
+                + GroupText.count(committed.offset() - offsets.end(), "record")
+                + ". Stop the group, and set it back with 'millrace groups reset-offsets'.");
+      }
     }
     rows.stream()
         .map(row -> row.partition().topic())

@@ -134,6 +134,26 @@ class GroupsCommandTest {
         .contains("\"lagMs\":0");
   }
 
+  @Test
+  void offsetBeyondTheEnd_getsANote() {
+    var beyond = new TopicPartition(TOPIC, 0);
+    var atTheEnd = new TopicPartition(TOPIC, 1);
+    admin
+        .alterGroupOffsets(
+            "ahead",
+            Map.of(
+                beyond,
+                new OffsetAndMetadata(RECORDS + 25),
+                atTheEnd,
+                new OffsetAndMetadata(RECORDS)))
+        .values()
+        .forEach(CommandNode::get);
+
+    assertThat(groups("describe", "ahead").out())
+        .containsOnlyOnce("beyond the end")
+        .contains("orders-0: the committed offset", "next 25 records", "groups reset-offsets");
+  }
+
   /** A consumer group reads a partition from the beginning if it has not committed an offset. */
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
