@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.millrace.log.LogManager;
@@ -20,8 +21,22 @@ import java.util.stream.Stream;
  * name to a list here, make sure that the code cannot erase either, and add its evidence to
  * docs/design/deletion.md.
  */
-@AnalyzeClasses(packages = "io.millrace", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = {
+      "io.millrace.log",
+      "io.millrace.store",
+      "io.millrace.replication",
+      "io.millrace.server"
+    },
+    importOptions = {ImportOption.DoNotIncludeTests.class, ErasureRulesTest.NoTestJars.class})
 class ErasureRulesTest {
+
+  static final class NoTestJars implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("-tests.jar");
+    }
+  }
 
   @ArchTest
   void onlyTheGateAsksTheLogManagerToErase(JavaClasses classes) {

@@ -75,6 +75,8 @@ class ReleasedRecoveryDataIT {
 
     assertThat(cluster.consume("copied")).containsExactly("x", "y");
     cluster.ok("link failover old --yes");
+    // The node lives at the time of the archive, but the producer does not.
+    cluster.ok("configs alter --topic copied message.timestamp.after.max.ms=" + Long.MAX_VALUE);
     cluster.produce("copied", "z");
     assertThat(cluster.consume("copied")).containsExactly("x", "y", "z");
   }
