@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.millrace.log.LogManager;
@@ -28,15 +27,8 @@ import java.util.stream.Stream;
       "io.millrace.replication",
       "io.millrace.server"
     },
-    importOptions = {ImportOption.DoNotIncludeTests.class, ErasureRulesTest.NoTestJars.class})
+    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ErasureRulesTest {
-
-  static final class NoTestJars implements ImportOption {
-    @Override
-    public boolean includes(Location location) {
-      return !location.contains("-tests.jar");
-    }
-  }
 
   @ArchTest
   void onlyTheGateAsksTheLogManagerToErase(JavaClasses classes) {
