@@ -15,7 +15,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,26 +106,50 @@ class ThreadEventLoopTest {
   @Test
   void timers_runInTheOrderOfTheirTimesAndNotBefore() throws Exception {
     // given
-    List<String> ran = new ArrayList<>();
+    List<Deadline> ran = new ArrayList<>();
     CountDownLatch done = new CountDownLatch(4);
-    long start = System.nanoTime();
-    AtomicLong firstAt = new AtomicLong();
 
     // when: from outside and from the loop itself
-    loop.schedule(() -> note(ran, "60", done), 60 * MS);
-    loop.schedule(() -> note(ran, "40", done), 40 * MS);
-    loop.schedule(
+    schedule(60, ran, done::countDown);
+    schedule(40, ran, done::countDown);
+    schedule(
+        20,
+        ran,
         () -> {
-          firstAt.set(System.nanoTime() - start);
-          note(ran, "20", done);
-          loop.schedule(() -> note(ran, "20+0", done), 0);
-        },
-        20 * MS);
+          schedule(0, ran, done::countDown);
+          done.countDown();
+        });
 
     // then
     assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
-    assertThat(onLoop(() -> ran)).containsExactly("20", "20+0", "40", "60");
-    assertThat(firstAt.get()).isGreaterThanOrEqualTo(20 * MS);
+    List<Deadline> order = onLoop(() -> ran);
+    for (int i = 0; i < order.size(); i++) {
+      Deadline timer = order.get(i);
+      assertThat(timer.ranAt - timer.earliest).isNotNegative();
+      for (Deadline later : order.subList(i, order.size())) {
+        assertThat(later.latest - timer.earliest).isNotNegative();
+      }
+    }
+  }
+
+  /** A busy machine can pause the caller, so a timer's time is known only within bounds. */
+  private static final class Deadline {
+    long earliest;
+    volatile long latest;
+    long ranAt;
+  }
+
+  private void schedule(long delayMs, List<Deadline> ran, Runnable then) {
+    Deadline deadline = new Deadline();
+    deadline.earliest = System.nanoTime() + delayMs * MS;
+    loop.schedule(
+        () -> {
+          deadline.ranAt = System.nanoTime();
+          ran.add(deadline);
+          then.run();
+        },
+        delayMs * MS);
+    deadline.latest = System.nanoTime() + delayMs * MS;
   }
 
   @Test
@@ -262,11 +285,6 @@ class ThreadEventLoopTest {
 
   private static void loopOnce(EventLoop loop, AtomicInteger ran) {
     loop.execute(ran::incrementAndGet);
-  }
-
-  private static void note(List<String> ran, String name, CountDownLatch done) {
-    ran.add(name);
-    done.countDown();
   }
 
   private void onLoop(Runnable task) throws Exception {
