@@ -278,8 +278,13 @@ class UndeleteIT {
 
       assertThat(cluster.ok("topics list --deleted --json"))
           .contains("\"topic\":\"orders\"", "\"reason\":\"unknown\"", "\"records\":2");
-      assertThat(cluster.run("cluster status").out())
-          .containsPattern("Broker 3 has set aside 1 log of scratch with \\d");
+      await(
+          "the status has the size",
+          () ->
+              cluster
+                  .run("cluster status")
+                  .out()
+                  .matches("(?s).*Broker 3 has set aside 1 log of scratch with \\d.*"));
 
       cluster.kill(3);
       assertThat(cluster.run("topics undelete orders --replace").err()).contains("brokers [3]");
@@ -290,7 +295,10 @@ class UndeleteIT {
 
       assertThat(cluster.consume("orders")).containsExactly("a", "b", "c");
       await("no log is set aside", () -> !hasFile(directory.toFile(), "-stray"));
-      assertThat(cluster.ok("cluster status --wait-s 90")).doesNotContain("set aside");
+      // A node shares its findings for half a second.
+      await(
+          "the finding ends",
+          () -> !cluster.ok("cluster status --wait-s 90").contains("set aside"));
     }
   }
 }
