@@ -68,6 +68,11 @@ final class ImageFollower {
   private boolean connecting;
   private boolean seenAny;
   private long lastEvent;
+  private long nextCheck;
+
+  /** Time since the last event in which this loop did not run, and so could hear nothing. */
+  private long pausedNanos;
+
   private boolean heard;
   private @Nullable ImageReplay snapshot;
   private int leaderlessTicks;
@@ -103,6 +108,7 @@ final class ImageFollower {
    */
   void start(ImageListener onAdvance) {
     advanced = onAdvance;
+    nextCheck = clock.monotonicNanos();
     check();
   }
 
@@ -152,7 +158,8 @@ final class ImageFollower {
       return;
     }
     long now = clock.monotonicNanos();
-    if (watched != null && (!watched.isOpen() || now - lastEvent > SILENCE_NANOS)) {
+    pausedNanos += Math.max(0, Math.min(now - nextCheck, now - lastEvent));
+    if (watched != null && (!watched.isOpen() || now - lastEvent - pausedNanos > SILENCE_NANOS)) {
       sayLost(watched.voter(), watched.isOpen() ? "silent" : "connection broken");
       watched.close(); // no request on it would be answered either
       leave();
@@ -164,7 +171,13 @@ final class ImageFollower {
       connect();
     }
     completeWaiters(now);
+    nextCheck = now + CHECK_NANOS;
     loop.schedule(this::check, CHECK_NANOS);
+  }
+
+  private void resetSilence() {
+    lastEvent = clock.monotonicNanos();
+    pausedNanos = 0;
   }
 
   /** A connection broke. Connects to another voter without waiting for the next check. */
@@ -250,7 +263,7 @@ final class ImageFollower {
 
   private void watch(VoterConnection connection, long number) {
     watched = connection;
-    lastEvent = clock.monotonicNanos();
+    resetSilence();
     snapshot = null;
     heard = false;
     leaderlessTicks = 0;
@@ -264,7 +277,7 @@ final class ImageFollower {
                   if (number == watchNumber && !closed) {
                     onEvent(event);
                     // Afterwards, because the connection is not read while an event is applied.
-                    lastEvent = clock.monotonicNanos();
+                    resetSilence();
                   }
                 });
           } catch (RejectedExecutionException stopping) {

@@ -24,10 +24,17 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ImageFollowerTest {
+  /** Stands still unless a test moves it, so no source is silent by accident. */
+  private final SimulatedScheduler clock = new SimulatedScheduler(new SplittableRandom(1));
+
+  private final ThreadEventLoop loop =
+      new ThreadEventLoop(
+          "test-client", Clock.system(), (on, failure) -> failure.printStackTrace());
 
   @Test
   void changeOfSource_keepsTheConnectionOpenForOtherRequests() throws Exception {
@@ -94,16 +101,45 @@ class ImageFollowerTest {
         });
   }
 
+  @Test
+  void pauseOfTheFollower_isNoSilenceOfItsSource() throws Exception {
+    follow(
+        (follower, first, leader) -> {
+          checkAfter(follower, 10_000);
+          first.tellLeader(leader);
+
+          assertThat(first.nextRequest().getWatch().getEnd()).isTrue(); // on the same connection
+        });
+  }
+
+  @Test
+  void silentSource_isLeft_evenAfterAPauseOfTheFollower() throws Exception {
+    follow(
+        (follower, first, second) -> {
+          checkAfter(follower, 10_000);
+          for (int i = 0; i < 8; i++) {
+            checkAfter(follower, 250);
+          }
+
+          assertThat(second.nextRequest().getWatch().getEnd()).isFalse();
+        });
+  }
+
+  /** Moves the clock, and waits for the follower's next check, which ends an overdue wait. */
+  private void checkAfter(ImageFollower follower, long millis) throws Exception {
+    CompletableFuture.runAsync(() -> clock.runFor(millis * 1_000_000), loop)
+        .thenComposeAsync(moved -> follower.reached(Long.MAX_VALUE, clock.monotonicNanos()), loop)
+        .get(20, TimeUnit.SECONDS);
+  }
+
   private interface Scenario {
     void run(ImageFollower follower, Voter first, Voter second) throws Exception;
   }
 
   /** Runs a scenario when a follower has begun to watch the first of two voters. */
-  private static void follow(Scenario scenario) throws Exception {
+  private void follow(Scenario scenario) throws Exception {
     NetworkLoops network = new NetworkLoops("test-network", 1);
-    try (ThreadEventLoop loop =
-            new ThreadEventLoop(
-                "test-client", Clock.system(), (on, failure) -> failure.printStackTrace());
+    try (loop;
         Voter first = new Voter(1);
         Voter leader = new Voter(2)) {
       VoterConnections connections =
@@ -114,9 +150,8 @@ class ImageFollowerTest {
               List.of(first.address(), leader.address()),
               changed -> {},
               broken -> {});
-      Clock standing = new SimulatedScheduler(new SplittableRandom(1)); // no source is ever silent
       ImageFollower follower =
-          new ImageFollower(connections, loop, standing, new SeenHistory(HistoryPosition.NONE));
+          new ImageFollower(connections, loop, clock, new SeenHistory(HistoryPosition.NONE));
       loop.execute(() -> follower.start((delta, image) -> {}));
       assertThat(first.nextRequest().getWatch().getEnd()).isFalse();
       scenario.run(follower, first, leader);
