@@ -102,6 +102,11 @@ final class SlowBrokerWatch implements PeerWatch.Network {
   }
 
   @Override
+  public void retain(List<Integer> brokers) {
+    probes.retain(brokers);
+  }
+
+  @Override
   public void report(Map<Integer, Slowness> slow, List<Integer> unsteady) {
     long number = reports.incrementAndGet();
     // A failure needs no handling, because the next report replaces this one.

@@ -19,6 +19,9 @@ final class BrokerDelays {
    */
   private static final int TOLERATED_FAILURES = 14;
 
+  /** On a shared machine, some answers are always late. More probes would only add to its load. */
+  private static final int LATE_ANSWERS_AT_REST = Delays.ROUNDS / 10;
+
   private final Delays answers = new Delays();
   private final Delays flushes = new Delays();
   private long rounds;
@@ -65,10 +68,12 @@ final class BrokerDelays {
     flushes.add(Delays.UNKNOWN);
   }
 
-  /** Whether all remembered rounds have found a quick broker that flushes nothing. */
+  /**
+   * Whether the remembered rounds have found a broker that flushes nothing, and is mostly quick.
+   */
   boolean isAtRest() {
     return answers.countAtLeast(0, Delays.ROUNDS) == Delays.ROUNDS
-        && answers.countAtLeast(SlownessRule.QUICK_NANOS, Delays.ROUNDS) == 0
+        && answers.countAtLeast(SlownessRule.QUICK_NANOS, Delays.ROUNDS) <= LATE_ANSWERS_AT_REST
         && flushes.countAtLeast(0, Delays.ROUNDS) == 0;
   }
 

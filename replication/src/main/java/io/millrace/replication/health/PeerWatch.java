@@ -1,5 +1,6 @@
 package io.millrace.replication.health;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -41,6 +42,10 @@ public final class PeerWatch {
   public interface Network {
     /** Asks a broker for its {@link PeerWatch#ownDisk}. Completes on any thread. */
     CompletableFuture<DiskDelay> probe(int broker);
+
+    /** Only these brokers are probed now, so the connections to others can be closed. */
+    @Internal
+    default void retain(List<Integer> brokers) {}
 
     /**
      * Sends a report to the controller. It may be lost.
@@ -148,6 +153,7 @@ public final class PeerWatch {
             ? ProbeRing.of(cluster).probedBy(nodeId)
             : List.of();
     probed.keySet().retainAll(ids);
+    network.retain(ids);
     for (int id : ids) {
       long epoch = Objects.requireNonNull(cluster.broker(id)).epoch();
       ProbedBroker known = probed.get(id);

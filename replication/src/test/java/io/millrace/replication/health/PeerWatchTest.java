@@ -97,6 +97,16 @@ class PeerWatchTest {
     assertThat(reportedUnsteady).containsExactly(2);
   }
 
+  @Test
+  void fewLateAnswers_onlyInterruptTheRest() {
+    secondAnswersAfterMillis = 30;
+    probesIn(6);
+    secondAnswersAfterMillis = 0;
+    probesIn(2);
+
+    assertThat(probesIn(24)).isLessThanOrEqualTo(7);
+  }
+
   private static MetadataImage threeBrokers() {
     List<MetadataChange> changes = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ public final class ClockWatch {
   /** The brokers that ran 1.0.0 when they last answered. Any thread reads it. */
   private final Set<Integer> outdated = ConcurrentHashMap.newKeySet();
 
+  private Consumer<List<Integer>> retainConnections = brokers -> {};
   private long ticks;
   private long ticksWithOthers;
   private boolean answered;
@@ -68,14 +70,25 @@ public final class ClockWatch {
       List<Path> directories,
       LongSupplier holdMs,
       EventLoop loop) {
+    this(clock, brokers, new PeerClocks(brokers), directories, holdMs, loop);
+  }
+
+  private ClockWatch(
+      CheckedClock clock,
+      BrokerDialer brokers,
+      PeerClocks peers,
+      List<Path> directories,
+      LongSupplier holdMs,
+      EventLoop loop) {
     this(
         clock,
         brokers.nodeId(),
         () -> brokers.image().get().cluster(),
-        new PeerClocks(brokers)::ask,
+        peers::ask,
         directories,
         holdMs,
         loop);
+    this.retainConnections = peers::retain;
   }
 
   /** The same with any way to ask another broker for its {@link CheckedClock#attestedMillis}. */
@@ -130,6 +143,7 @@ public final class ClockWatch {
     List<Integer> others = others();
     clock.retainPeers(others);
     outdated.retainAll(others);
+    retainConnections.accept(others);
     if (others.isEmpty()) {
       answered = false;
       ticksWithOthers = 0;

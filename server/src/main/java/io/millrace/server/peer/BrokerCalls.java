@@ -9,7 +9,9 @@ import io.millrace.server.peer.Brokers.Channel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -127,6 +129,21 @@ public final class BrokerCalls<Q, A> {
     }
     sendNext(line);
     return asked.answer;
+  }
+
+  /** Closes the connections to all other brokers, except those that a query still needs. */
+  void retain(Collection<Integer> needed) {
+    List<Channel> unused = new ArrayList<>();
+    synchronized (this) {
+      for (Iterator<Line<Q, A>> all = lines.values().iterator(); all.hasNext(); ) {
+        Line<Q, A> line = all.next();
+        if (!needed.contains(line.broker) && line.inFlight == 0 && line.waiting.isEmpty()) {
+          unused.addAll(line.idle);
+          all.remove();
+        }
+      }
+    }
+    unused.forEach(Channel::close);
   }
 
   private void sendNext(Line<Q, A> line) {

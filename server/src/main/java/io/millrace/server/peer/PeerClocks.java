@@ -1,10 +1,12 @@
 package io.millrace.server.peer;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.message.DescribeClockRequest;
 import io.millrace.protocol.message.DescribeClockResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks other brokers for the time. Any thread. */
@@ -24,5 +26,11 @@ public final class PeerClocks {
         .askUntilTimeout(broker, DescribeClockRequest.builder().build())
         .thenApply(DescribeClockResponse.class::cast)
         .thenApply(answer -> answer.errorCode() == 0 ? answer.attestedMs() : -1);
+  }
+
+  /** Closes the connections to all other brokers. */
+  @Internal
+  public void retain(List<Integer> brokers) {
+    calls.retain(brokers);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.peer;
 
+import io.millrace.api.Internal;
 import io.millrace.log.DiskDelay;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.ProbeBrokerRequest;
@@ -34,6 +35,12 @@ public final class Probes {
             answer ->
                 new DiskDelay(
                     answer.diskDirectory(), answer.diskFinishedNanos(), answer.diskPendingNanos()));
+  }
+
+  /** Closes the connections to all other brokers. */
+  @Internal
+  public void retain(List<Integer> brokers) {
+    calls.retain(brokers);
   }
 
   /** Answers the probes of other brokers. */

@@ -4,17 +4,27 @@ import static io.millrace.server.peer.LeaderWaitsTest.broker;
 import static io.millrace.server.peer.LeaderWaitsTest.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.message.ApiVersionsRequest;
+import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionSecurity;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +55,75 @@ class BrokerCallsTest {
           .withThrowableThat()
           .withMessageContaining("have taken over from broker 1");
       assertThat(answers).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+  }
+
+  @Test
+  void retain_closesOtherConnections_whenTheirQueriesAreAnswered() {
+    var brokers = new FakeBrokers();
+    var calls =
+        new BrokerCalls<>("test", brokers, Duration.ofHours(1), 1, new BrokerCalls.WholeRequests());
+    var answers =
+        Stream.of(1, 2, 3)
+            .map(id -> calls.askUntilTimeout(id, ApiVersionsRequest.builder().build()))
+            .toList();
+    brokers.answer(1);
+    brokers.answer(2);
+
+    calls.retain(List.of(1));
+    assertThat(brokers.open).containsOnlyKeys(1, 3);
+
+    brokers.answer(3);
+    calls.retain(List.of(1));
+    assertThat(brokers.open).containsOnlyKeys(1);
+    assertThat(answers).allMatch(one -> one.isDone() && !one.isCompletedExceptionally());
+  }
+
+  /** Each connection takes one request. */
+  private static final class FakeBrokers implements Brokers {
+    final Map<Integer, CompletableFuture<ResponseMessage>> open = new HashMap<>();
+
+    void answer(int broker) {
+      Objects.requireNonNull(open.get(broker)).complete(ApiVersionsResponse.builder().build());
+    }
+
+    @Override
+    public int nodeId() {
+      return 0;
+    }
+
+    @Override
+    public Supplier<MetadataImage> image() {
+      return () -> MetadataImage.EMPTY;
+    }
+
+    @Override
+    public EventLoop nextLoop() {
+      return new ManualLoop();
+    }
+
+    @Override
+    public CompletableFuture<Channel> open(int id, ConnectionConfig config) {
+      var answer = new CompletableFuture<ResponseMessage>();
+      open.put(id, answer);
+      return CompletableFuture.completedFuture(
+          new Channel() {
+            @Override
+            public CompletableFuture<ResponseMessage> send(
+                RequestMessage request, Duration timeout) {
+              return answer;
+            }
+
+            @Override
+            public boolean isOpen() {
+              return open.containsKey(id);
+            }
+
+            @Override
+            public void close() {
+              open.remove(id);
+            }
+          });
     }
   }
 }
