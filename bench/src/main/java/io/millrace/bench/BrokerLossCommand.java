@@ -53,22 +53,36 @@ final class BrokerLossCommand implements Callable<Integer> {
     }
     System.err.println("Warming up");
     warmUp();
+    System.out.print(loseBrokers().table());
+    System.out.print(planJoin().table());
+    return 0;
+  }
+
+  private Comparison loseBrokers() {
     System.err.println("Creating the partitions");
     var small = new SimulatedCluster(partitions / 10);
     var large = new SimulatedCluster(partitions);
-    var results = new Comparison(partitions + " partitions", partitions / 10 + " partitions");
+    Comparison results = comparison();
     for (int i = 1; i <= runs; i++) {
       System.err.printf("run %d of %d%n", i, runs);
       System.gc();
       List<Figure> few = small.loseBroker();
       results.add("a lost broker", large.loseBroker(), few);
     }
+    return results;
+  }
+
+  private Comparison planJoin() {
     System.err.println("Planning for a new broker");
     JoinPlan.measure(partitions / 10); // a warm-up
     List<Figure> few = List.of(JoinPlan.measure(partitions / 10));
+    Comparison results = comparison();
     results.add("a new broker", List.of(JoinPlan.measure(partitions)), few);
-    System.out.print(results.table());
-    return 0;
+    return results;
+  }
+
+  private Comparison comparison() {
+    return new Comparison(partitions + " partitions", partitions / 10 + " partitions");
   }
 
   private void warmUp() {
