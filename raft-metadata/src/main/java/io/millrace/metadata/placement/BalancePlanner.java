@@ -93,6 +93,13 @@ public final class BalancePlanner {
       return byTopic.getOrDefault(one.before.topic(), 0);
     }
 
+    /** In a small cluster, a search would otherwise pass all replicas that were moved before. */
+    BitSet replicasNotOn(Load other) {
+      BitSet missing = (BitSet) replicas.clone();
+      missing.andNot(other.replicas);
+      return missing;
+    }
+
     Search searchFor(Load receiver) {
       return searches.computeIfAbsent(receiver, first -> new Search());
     }
@@ -452,7 +459,8 @@ public final class BalancePlanner {
    * @param tolerance how much further from the size the preferred one may be
    */
   private int movable(Load from, Load to, long bytes, long tolerance) {
-    int closest = closest(from.replicas, bytes, Long.MAX_VALUE, index -> canMove(index, from, to));
+    int closest =
+        closest(from.replicasNotOn(to), bytes, Long.MAX_VALUE, index -> canMove(index, from, to));
     if (closest < 0) {
       return -1;
     }
@@ -587,7 +595,8 @@ public final class BalancePlanner {
   private boolean canMoveAny(Load from, Load to) {
     Search search = from.searchFor(to);
     search.isHopeless =
-        search.isHopeless || from.replicas.stream().noneMatch(index -> canMove(index, from, to));
+        search.isHopeless
+            || from.replicasNotOn(to).stream().noneMatch(index -> canMove(index, from, to));
     return !search.isHopeless;
   }
 

@@ -127,6 +127,21 @@ class BalancePlannerTest {
   }
 
   @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void fourthBrokerOfAClusterWithManyTopics_isPlannedQuickly() {
+    List<Replicas> partitions =
+        IntStream.range(0, 60_000)
+            .mapToObj(i -> partition("t" + i, 0, 1000, 1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3))
+            .toList();
+    List<Host> hosts =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(id -> new Host(id, null, id == 4 ? Use.FILL : Use.KEEP))
+            .toList();
+
+    assertThat(BalancePlanner.plan(hosts, partitions)).hasSize(45_000);
+  }
+
+  @Test
   void replicasInTheSameRack_areSpread() {
     List<Host> hosts = hosts(6, 3);
     // Brokers 1 and 4 are in the same rack.
