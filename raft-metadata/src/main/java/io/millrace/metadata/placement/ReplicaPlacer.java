@@ -34,6 +34,7 @@ public final class ReplicaPlacer {
   private final List<BrokerImage> absent;
   private final int start;
   private final int shifts;
+  private final int firstShift;
 
   public ReplicaPlacer(MetadataImage image, SplittableRandom random) {
     order = alternatingRacks(image, image::takesReplicas);
@@ -41,6 +42,9 @@ public final class ReplicaPlacer {
     start = order.isEmpty() ? 0 : random.nextInt(order.size() * (absent.isEmpty() ? 1 : brokers()));
     // With unequal racks, a broker's neighbours in the order can be mostly in its own rack.
     shifts = haveEqualRacks(order) ? MAX_SHIFTS : Integer.MAX_VALUE;
+    // In a large cluster, most topics have only one round of leaders. If all began with the same
+    // shift, one neighbour would inherit all leaderships of a failed broker.
+    firstShift = order.size() > MAX_SHIFTS + 1 ? random.nextInt(MAX_SHIFTS) : 0;
   }
 
   private static boolean haveEqualRacks(List<BrokerImage> brokers) {
@@ -69,7 +73,7 @@ public final class ReplicaPlacer {
     int firstAbsent = turn < count ? round * count + turn : turn - count;
     // After each round of leaders, the followers are shifted by one, so that no two brokers share
     // all partitions.
-    int shift = count > 1 ? (partition / leaders) % Math.min(count - 1, shifts) : 0;
+    int shift = count > 1 ? (firstShift + partition / leaders) % Math.min(count - 1, shifts) : 0;
     List<Integer> replicas = new ArrayList<>(replicationFactor);
     Map<String, Integer> perRack = new HashMap<>();
     replicas.add(order.get(first).id());

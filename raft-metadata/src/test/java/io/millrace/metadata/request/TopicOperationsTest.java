@@ -6,6 +6,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.request.CreatePartitions.Growth;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.protocol.ErrorCode;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +186,25 @@ class TopicOperationsTest {
     }
     assertThat(followers.values()).hasSize(30).allSatisfy(ids -> assertThat(ids).hasSize(6));
     assertThat(replicas.values()).containsOnly(93);
+  }
+
+  @Test
+  void placement_ofSmallTopicsInALargeCluster_givesEachLeaderSeveralSuccessors() {
+    MetadataImage image = MetadataImage.EMPTY;
+    for (int id = 1; id <= 30; id++) {
+      image = Images.withBroker(image, id, "rack-" + id % 3);
+    }
+    var random = new SplittableRandom(1);
+
+    Map<Integer, Set<Integer>> successors = new HashMap<>();
+    for (int topic = 0; topic < 100; topic++) {
+      var placer = new ReplicaPlacer(image, random);
+      for (int partition = 0; partition < 30; partition++) {
+        List<Integer> replicas = placer.place(partition, 3);
+        successors.computeIfAbsent(replicas.get(0), id -> new HashSet<>()).add(replicas.get(1));
+      }
+    }
+    assertThat(successors.values()).hasSize(30).allSatisfy(ids -> assertThat(ids).hasSize(5));
   }
 
   @Test
