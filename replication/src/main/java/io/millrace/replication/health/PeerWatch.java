@@ -129,7 +129,9 @@ public final class PeerWatch {
     probed.values().forEach(ProbedBroker::nextRound);
     report(now);
     boolean isAtRest =
-        own.isAtRest() && probed.values().stream().allMatch(peer -> peer.delays().isAtRest());
+        own.isAtRest()
+            && lastUnsteady.isEmpty()
+            && probed.values().stream().allMatch(peer -> peer.delays().isAtRest());
     restingRounds = isAtRest ? RESTING_ROUNDS[(int) (own.rounds() % RESTING_ROUNDS.length)] : 0;
   }
 

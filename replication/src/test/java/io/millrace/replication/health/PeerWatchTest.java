@@ -98,13 +98,26 @@ class PeerWatchTest {
   }
 
   @Test
-  void fewLateAnswers_onlyInterruptTheRest() {
-    secondAnswersAfterMillis = 30;
-    probesIn(6);
-    secondAnswersAfterMillis = 0;
-    probesIn(2);
+  void lateAnswer_onlyInterruptsTheRest() {
+    answerLate(1);
 
-    assertThat(probesIn(24)).isLessThanOrEqualTo(7);
+    assertThat(probesIn(24)).isLessThanOrEqualTo(8);
+  }
+
+  @Test
+  void brokerThatWasUnsteadyForAMoment_isProbedUntilItIsSteady() {
+    answerLate(4);
+
+    assertThat(probesIn(20)).isEqualTo(20);
+    assertThat(reportedUnsteady).containsExactly(2);
+  }
+
+  private void answerLate(int probes) {
+    secondAnswersAfterMillis = 30;
+    for (int sent = 0; sent < probes; ) {
+      sent += probesIn(1);
+    }
+    secondAnswersAfterMillis = 0;
   }
 
   private static MetadataImage threeBrokers() {
