@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Compares a broker with its peers. A delay counts only if it exceeds both a fixed threshold and a
  * multiple of the peers' median. Pure.
  *
- * @param peers the observer and the other brokers that it probes, except those marked as slow
+ * @param peers first the observer, and then the other brokers that it probes, except those marked
+ *     as slow
  */
 record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
   static final long HARMLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -94,6 +95,9 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
   /**
    * The median of this percentile over the peers. It is the upper median, so if half of the peers
    * are slow, their delay counts as normal.
+   *
+   * <p>For answers, it is at least the observer's own delay. An observer that stalls probes only
+   * between its stalls, so peers that stall at the same moments look quick to it.
    */
   private long usual(Slowness.Cause cause, int percentile, int rounds) {
     long[] known =
@@ -102,7 +106,10 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
             .filter(nanos -> nanos >= 0)
             .sorted()
             .toArray();
-    return known.length == 0 ? Delays.UNKNOWN : known[known.length / 2];
+    long median = known.length == 0 ? Delays.UNKNOWN : known[known.length / 2];
+    return isDisk(cause)
+        ? median
+        : Math.max(median, peers.get(0).answers().percentile(percentile, rounds));
   }
 
   private static Delays delays(BrokerDelays of, Slowness.Cause cause) {

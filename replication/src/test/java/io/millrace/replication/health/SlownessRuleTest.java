@@ -32,6 +32,14 @@ class SlownessRuleTest {
   }
 
   @Test
+  void observerThatStalls_blamesNoPeerForSimilarDelays() {
+    List<BrokerDelays> peers = List.of(answering(round -> 290), FAST, FAST);
+
+    assertThat(new SlownessRule(answering(round -> 150), peers).isSteady()).isTrue();
+    assertThat(new SlownessRule(answering(round -> 3_000), peers).find()).isNotNull();
+  }
+
+  @Test
   void slowStart_doesNotCount() {
     assertThat(rule(answering(round -> round < 48 ? 300 : 1), FAST).find()).isNull();
   }
