@@ -278,6 +278,32 @@ final class KilledInTheMiddleTest {
         });
   }
 
+  @Test
+  void logThatIsErasedBetweenTwoCheckpoints_isNotReportedAsMissing() {
+    dieAtEachChange(
+        new Scene() {
+          @Override
+          public LogFixture prepare() {
+            LogFixture fixture = new LogFixture(JournalConfig.DEFAULT, "file.delete.delay.ms", "0");
+            List.of("a", "b").forEach(fixture::append);
+            fixture.stopAndReopen(); // so that a checkpoint names the records
+            return fixture;
+          }
+
+          @Override
+          public void act(LogFixture fixture) {
+            fixture.manager.delete(LogFixture.ID);
+            fixture.run();
+          }
+
+          @Override
+          public void check(LogFixture fixture) {
+            assertThat(fixture.manager.damagedLogs()).isEmpty();
+            assertThat(fixture.values()).isIn(List.of("a", "b"), List.of());
+          }
+        });
+  }
+
   /** A cleaning that merges several small segments. */
   private static class SwapOfSegments implements Scene {
     private final Map<String, String> latest = new TreeMap<>();

@@ -161,7 +161,9 @@ final class DirectoryOpener {
         names,
         name -> {
           boolean isKnownLog = isExact && checkpoint.containsKey(name);
-          if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
+          if (isErased(name)) {
+            storage.deleteContents(name);
+          } else if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
             storage.delete(name);
           } else if (looksLikePartition(name) && open(runtime, name, isExact, checkpoint)) {
             count.incrementAndGet();
@@ -178,6 +180,7 @@ final class DirectoryOpener {
       // appends must not count as flushed.
       runtime.checkpointNow();
     }
+    removeErased(names);
     LOG.info(
         "opened log directory path={} logs={} unopened={} lastStop={} ms={}",
         storage.describe(),
@@ -245,6 +248,21 @@ final class DirectoryOpener {
     } catch (IOException e) {
       LOG.debug("cannot list a directory path={}/{}", storage.describe(), name, e);
       return false; // opening it will report the error
+    }
+  }
+
+  private boolean isErased(String name) {
+    return DELETED_NAME.matcher(name).matches() && storage.isDirectory(name);
+  }
+
+  /** Only after a checkpoint without these logs, or the next start would miss them. */
+  private void removeErased(List<String> names) throws IOException {
+    List<String> erased = names.stream().filter(this::isErased).toList();
+    for (String name : erased) {
+      storage.delete(name);
+    }
+    if (!erased.isEmpty()) {
+      storage.syncDirectory("");
     }
   }
 

@@ -140,12 +140,16 @@ final class LogEraser {
   }
 
   private void removeRenamed(TopicPartitionId id) throws IOException {
-    String aside = DirectoryOpener.deletedName(id);
-    storage.deleteContents(aside);
+    storage.deleteContents(DirectoryOpener.deletedName(id));
     // This fails if the disk is full. The empty directory then keeps a replay from recreating the
     // log.
     host.journal().releaseCreation(id.directoryName());
-    storage.delete(aside);
+    // While a checkpoint names the log, only the empty directory shows that the log was not lost.
+    appendLoop.execute(() -> host.checkpointSoon(() -> disk.run(() -> removeEmptied(id))));
+  }
+
+  private void removeEmptied(TopicPartitionId id) throws IOException {
+    storage.delete(DirectoryOpener.deletedName(id));
     storage.syncDirectory("");
     endLeaving(id.directoryName());
   }
