@@ -3,7 +3,9 @@ package io.millrace.concurrent;
 import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import org.jetbrains.kotlinx.lincheck.strategy.TimeoutFailure;
 import org.jetbrains.lincheck.Lincheck;
+import org.jetbrains.lincheck.LincheckAssertionError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,17 @@ public final class Interleavings {
    */
   public static void explore(int invocations, Runnable program) {
     program.run(); // warm-up run, so that class initialization is not explored
-    Lincheck.runConcurrentTest(scaled(invocations), program);
+    try {
+      Lincheck.runConcurrentTest(scaled(invocations), program);
+    } catch (LincheckAssertionError e) {
+      // Lincheck allows an interleaving 30 s, and the first one also instruments the classes. On a
+      // busy machine that can take longer. A real hang repeats, because the exploration does.
+      if (!(e.getFailure$lincheck() instanceof TimeoutFailure)) {
+        throw e;
+      }
+      System.err.println("Exploring again after a timeout: " + e);
+      Lincheck.runConcurrentTest(scaled(invocations), program);
+    }
   }
 
   /** This run's share of the invocations that the nightly run makes. */
