@@ -26,6 +26,8 @@ public final class NodeCosts {
 
   private record Counts(String who, double cpuMillis, double messages, double connections) {}
 
+  private record Event(double seconds, Counts brokers, Counts controller) {}
+
   private final LargeCluster cluster;
   private final Cluster nodes;
   private final CheckedLoad load;
@@ -42,13 +44,17 @@ public final class NodeCosts {
     event("new partitions", cluster.brokers(), load::createPartitions);
     steadyState("idle", length);
     load.start();
-    steadyState("load", length);
+    double usualMillis = steadyState("load", length) / cluster.brokers().size();
     verdicts.review("the first load", List.of());
 
     // A standby controller goes with the rack, so that the active one can be measured.
     int standby = cluster.activeController() % RackedNodes.RACKS + 1;
     List<Integer> lost = brokersInRackOf(standby, true);
-    event("lost rack", brokersInRackOf(standby, false), () -> lose(standby, lost));
+    List<Integer> left = brokersInRackOf(standby, false);
+    Event loss = event("lost rack", left, () -> lose(standby, lost));
+    // The load goes on, and on a full machine the event lasts much longer.
+    double extra = loss.brokers().cpuMillis() - usualMillis * left.size() * loss.seconds();
+    add("lost rack", loss.brokers(), "CPU ms beyond the load", extra);
     nodes.launch(standby);
     cluster.start(lost);
     cluster.awaitInSync();
@@ -70,21 +76,25 @@ public final class NodeCosts {
     load.awaitAnswers();
   }
 
-  private void event(String name, List<Integer> brokers, Phase phase) throws Exception {
-    long began = System.nanoTime();
-    for (Counts counts : count(name, brokers, phase)) {
+  private Event event(String name, List<Integer> brokers, Phase phase) throws Exception {
+    Event event = count(name, brokers, phase);
+    for (Counts counts : List.of(event.brokers(), event.controller())) {
       add(name, counts, "CPU ms", counts.cpuMillis());
     }
-    figures.add(Figure.cost(name + ", elapsed s", (System.nanoTime() - began) / 1e9));
+    figures.add(Figure.cost(name + ", elapsed s", event.seconds()));
+    return event;
   }
 
-  private void steadyState(String name, Duration length) throws Exception {
+  /** Returns the milliseconds of CPU time that all brokers take in a second. */
+  private double steadyState(String name, Duration length) throws Exception {
     Thread.sleep(SETTLING.toMillis());
-    for (Counts counts : count(name, cluster.brokers(), () -> Thread.sleep(length.toMillis()))) {
+    Event state = count(name, cluster.brokers(), () -> Thread.sleep(length.toMillis()));
+    for (Counts counts : List.of(state.brokers(), state.controller())) {
       add(name, counts, "CPU ms/s", counts.cpuMillis() / length.toSeconds());
       add(name, counts, "messages/s", counts.messages() / length.toSeconds());
       add(name, counts, "connections", counts.connections());
     }
+    return state.brokers().cpuMillis() / length.toSeconds();
   }
 
   private void add(String phase, Counts counts, String unit, double value) {
@@ -92,17 +102,20 @@ public final class NodeCosts {
     figures.add(Figure.cost("%s, %s, %s".formatted(phase, counts.who(), unit), value / thousands));
   }
 
-  private List<Counts> count(String name, List<Integer> brokers, Phase phase) throws Exception {
+  private Event count(String name, List<Integer> brokers, Phase phase) throws Exception {
     System.err.printf("%d brokers: %s%n", cluster.brokers().size(), name);
     List<Integer> controller = List.of(cluster.activeController());
     Sockets before = Sockets.now();
     double ofBrokers = -cpuMillis(brokers);
     double ofController = -cpuMillis(controller);
+    long began = System.nanoTime();
     phase.run();
+    double seconds = (System.nanoTime() - began) / 1e9;
     ofBrokers += cpuMillis(brokers);
     ofController += cpuMillis(controller);
     Sockets after = Sockets.now();
-    return List.of(
+    return new Event(
+        seconds,
         counts("brokers", brokers, ofBrokers, before, after),
         counts("controller", controller, ofController, before, after));
   }
