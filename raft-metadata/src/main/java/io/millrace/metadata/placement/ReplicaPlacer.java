@@ -4,10 +4,12 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -15,8 +17,8 @@ import java.util.function.IntPredicate;
 /**
  * Distributes replicas over the active brokers that take new ones. Leaders rotate over all brokers,
  * and the followers of their partitions over the others: only over the next few, if all racks have
- * the same size. The replicas of a partition are spread evenly over the racks. Deterministic for a
- * seed.
+ * the same size. Otherwise the brokers of each rack take turns as followers. The replicas of a
+ * partition are spread evenly over the racks. Deterministic for a seed.
  *
  * <p>If there are too few active brokers, the remaining replicas go to brokers that are down. So a
  * topic can be created with all its replicas during a rolling restart. These brokers are also the
@@ -33,15 +35,19 @@ public final class ReplicaPlacer {
   private final List<BrokerImage> order;
   private final List<BrokerImage> absent;
   private final int start;
-  private final int shifts;
+  private final boolean hasEqualRacks;
   private final int firstShift;
+  private final SplittableRandom random;
+
+  /** By rack, the brokers that are next to become followers. */
+  private final Map<String, List<BrokerImage>> turns = new HashMap<>();
 
   public ReplicaPlacer(MetadataImage image, SplittableRandom random) {
     order = alternatingRacks(image, image::takesReplicas);
     absent = alternatingRacks(image, image::takesReplicasLater);
     start = order.isEmpty() ? 0 : random.nextInt(order.size() * (absent.isEmpty() ? 1 : brokers()));
-    // With unequal racks, a broker's neighbours in the order can be mostly in its own rack.
-    shifts = haveEqualRacks(order) ? MAX_SHIFTS : Integer.MAX_VALUE;
+    this.random = random;
+    hasEqualRacks = haveEqualRacks(order);
     // In a large cluster, most topics have only one round of leaders. If all began with the same
     // shift, one neighbour would inherit all leaderships of a failed broker.
     firstShift = order.size() > MAX_SHIFTS + 1 ? random.nextInt(MAX_SHIFTS) : 0;
@@ -73,6 +79,8 @@ public final class ReplicaPlacer {
     int firstAbsent = turn < count ? round * count + turn : turn - count;
     // After each round of leaders, the followers are shifted by one, so that no two brokers share
     // all partitions.
+    // With unequal racks, a broker's neighbours in the order can be mostly in its own rack.
+    int shifts = hasEqualRacks ? MAX_SHIFTS : Integer.MAX_VALUE;
     int shift = count > 1 ? (firstShift + partition / leaders) % Math.min(count - 1, shifts) : 0;
     List<Integer> replicas = new ArrayList<>(replicationFactor);
     Map<String, Integer> perRack = new HashMap<>();
@@ -81,7 +89,11 @@ public final class ReplicaPlacer {
     for (int limit = 1; limit <= replicationFactor; limit++) {
       for (int i = 0; i < count - 1 && replicas.size() < replicationFactor; i++) {
         BrokerImage broker = order.get((first + 1 + (shift + i) % (count - 1)) % count);
-        addIfRackHasRoom(broker, limit, replicas, perRack);
+        if (hasEqualRacks) {
+          addIfRackHasRoom(broker, limit, replicas, perRack);
+        } else {
+          addNextOfRack(rack(broker), limit, replicas, perRack);
+        }
       }
     }
     for (int limit = 1; limit <= replicationFactor; limit++) {
@@ -93,6 +105,29 @@ public final class ReplicaPlacer {
       replicas.add(0, absent.get(firstAbsent).id());
     }
     return replicas;
+  }
+
+  /** The nearest broker of a smaller rack would be the same one for many leaders. */
+  private void addNextOfRack(
+      String rack, int limit, List<Integer> replicas, Map<String, Integer> perRack) {
+    if (perRack.getOrDefault(rack, 0) >= limit) {
+      return;
+    }
+    List<BrokerImage> next = turns.computeIfAbsent(rack, first -> new ArrayList<>());
+    if (next.stream().allMatch(broker -> replicas.contains(broker.id()))) {
+      List<BrokerImage> members = order.stream().filter(one -> rack(one).equals(rack)).toList();
+      if (members.stream().allMatch(broker -> replicas.contains(broker.id()))) {
+        return;
+      }
+      // In a new order, so that a leader does not always get the same followers.
+      List<BrokerImage> round = new ArrayList<>(members);
+      Collections.shuffle(round, new Random(random.nextLong()));
+      next.addAll(round);
+    }
+    BrokerImage chosen =
+        next.stream().filter(broker -> !replicas.contains(broker.id())).findFirst().orElseThrow();
+    next.remove(chosen);
+    addIfRackHasRoom(chosen, limit, replicas, perRack);
   }
 
   private static void addIfRackHasRoom(

@@ -10,6 +10,7 @@ import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.request.CreatePartitions.Growth;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.protocol.ErrorCode;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TopicOperationsTest {
@@ -205,6 +207,31 @@ class TopicOperationsTest {
       }
     }
     assertThat(successors.values()).hasSize(30).allSatisfy(ids -> assertThat(ids).hasSize(5));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10,10,9,3", "10,10,5,3", "4,4,2,3", "4,4,2,2", "3,2,1,4", "3,1,1,5"})
+  void placement_inUnequalRacks_isEvenWithinEachRack(int a, int b, int c, int factor) {
+    List<String> racks = List.of(("a".repeat(a) + "b".repeat(b) + "c".repeat(c)).split(""));
+    MetadataImage image = MetadataImage.EMPTY;
+    for (int id = 0; id < racks.size(); id++) {
+      image = Images.withBroker(image, id, racks.get(id));
+    }
+    image = created(image, new NewTopic("large", 30 * racks.size(), factor));
+
+    Map<String, Map<Integer, Integer>> replicas = new HashMap<>();
+    for (PartitionImage state : topic(image, "large").partitions()) {
+      assertThat(state.replicas()).hasSize(factor).doesNotHaveDuplicates();
+      assertThat(state.replicas().stream().map(racks::get).distinct()).hasSize(Math.min(3, factor));
+      for (int id : state.replicas()) {
+        replicas.computeIfAbsent(racks.get(id), rack -> new HashMap<>()).merge(id, 1, Integer::sum);
+      }
+    }
+    for (Map<Integer, Integer> ofRack : replicas.values()) {
+      assertThat(Collections.max(ofRack.values()) - Collections.min(ofRack.values()))
+          .as("%s", replicas)
+          .isLessThanOrEqualTo(2);
+    }
   }
 
   @Test
