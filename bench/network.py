@@ -44,7 +44,10 @@ def ip(commands: list[str], namespace: int | None = None) -> None:
 def new_namespace() -> subprocess.Popen[bytes]:
     """A process that keeps a namespace alive until this one ends."""
     holder = subprocess.Popen(
-        ["unshare", "--net", "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        ["unshare", "--net", "sh", "-c", "echo; exec cat"],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        start_new_session=True,  # or Ctrl-C would take the network away before the benchmark has ended
     )
     if holder.stdout is None or not holder.stdout.readline():
         raise OSError("a network namespace could not be created")

@@ -10,6 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Runs a benchmark. */
 @Command(
@@ -51,6 +52,16 @@ public final class Bench {
   private static int explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
     command.getErr().println(mistake.getMessage());
+    if (mistake instanceof UnmatchedArgumentException) {
+      command.getCommandSpec().positionalParameters().stream()
+          .filter(parameter -> parameter.completionCandidates() != null)
+          .forEach(
+              parameter ->
+                  command
+                      .getErr()
+                      .println(
+                          "Choose from " + String.join(", ", parameter.completionCandidates())));
+    }
     command.getErr().println("See " + command.getCommandSpec().qualifiedName() + " --help.");
     return CommandLine.ExitCode.USAGE;
   }

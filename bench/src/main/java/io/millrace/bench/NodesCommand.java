@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.cluster.Machine;
 import io.millrace.bench.nodes.CheckedLoad;
 import io.millrace.bench.nodes.LargeCluster;
 import io.millrace.bench.nodes.Maintenance;
@@ -7,6 +8,7 @@ import io.millrace.bench.nodes.NodeCosts;
 import io.millrace.bench.nodes.Verdicts;
 import io.millrace.bench.report.Comparison;
 import io.millrace.bench.report.Figure;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +87,7 @@ final class NodesCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     check();
     if (parts.contains(Part.COSTS)) {
+      requireSs();
       runOn(small, (cluster, load, verdicts) -> ofSmall.addAll(costs(cluster, load, verdicts)));
     }
     runOn(large, this::tryLarge);
@@ -109,6 +112,15 @@ final class NodesCommand implements Callable<Integer> {
           spec.commandLine(), "--seconds must be at least 1, but is " + seconds);
     }
     Series.requireWritable(spec, out);
+  }
+
+  private void requireSs() throws InterruptedException {
+    try {
+      Machine.run(new ProcessBuilder("ss", "-V"));
+    } catch (IOException e) {
+      throw new ParameterException(
+          spec.commandLine(), "COSTS needs the program ss; install iproute2. " + e.getMessage());
+    }
   }
 
   private List<Figure> costs(LargeCluster cluster, CheckedLoad load, Verdicts verdicts)

@@ -30,6 +30,7 @@ public record WarmUp(Duration least, Duration most) {
 
   /** Runs at least one step, and returns the compiler's last share, from 0 to 1. */
   public double run(String name, Supplier<List<ProcessHandle>> jvms, Step step) throws Exception {
+    System.err.printf("Warming up %s%n", name);
     long began = System.nanoTime();
     Deque<ThreadTimes> window = new ArrayDeque<>();
     double share;

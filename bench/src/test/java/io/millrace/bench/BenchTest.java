@@ -40,6 +40,11 @@ class BenchTest {
   }
 
   @Test
+  void nodes_namesItsPartsAfterATypo() {
+    assertThat(refusal("nodes", "rol")).contains("'rol'", "COSTS, ROLL, RESIZE");
+  }
+
+  @Test
   void nodes_mustFillThreeRacks() {
     assertThat(refusal("nodes", "--large=31")).contains("multiples of 3", "are 6 and 31");
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -176,7 +177,15 @@ public final class Cluster implements AutoCloseable {
   }
 
   public double cpuSeconds(int id) {
-    return process(id).info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    Duration used =
+        process(id)
+            .info()
+            .totalCpuDuration()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "node %d of %s has ended".formatted(id, distribution.name())));
+    return used.toMillis() / 1e3;
   }
 
   /** Of all nodes. */
@@ -213,11 +222,18 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     clients.close();
-    Runtime.getRuntime().removeShutdownHook(exitHook);
-    destroy();
+    destroy(); // first, so that a signal in the meantime still waits for the deletion
+    try {
+      Runtime.getRuntime().removeShutdownHook(exitHook);
+    } catch (IllegalStateException exiting) {
+      // The hook has nothing left to do.
+    }
   }
 
   private synchronized void destroy() {
+    if (isDestroyed) {
+      return;
+    }
     isDestroyed = true;
     processes.values().forEach(node -> node.destroyForcibly().onExit().join());
     try (Stream<Path> files = Files.walk(directory)) {
