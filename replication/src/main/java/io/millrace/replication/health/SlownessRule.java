@@ -70,7 +70,8 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
     }
     // Idle disks count as fast here, because the stall may be what keeps them idle.
     long usual = Math.max(0, usual(cause, 100, rounds));
-    return nanos >= STALL_FACTOR * usual ? slowness(cause, nanos, usual) : null;
+    long unusual = Math.max(STALL_FACTOR * usual, likeOwnStalls(100, rounds));
+    return nanos >= unusual ? slowness(cause, nanos, usual) : null;
   }
 
   private @Nullable Slowness findExcess(Limit limit, int rounds) {
@@ -86,8 +87,10 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
     }
     // Compare with a higher percentile of the peers, which rises sooner. When all brokers slow down
     // together, they cross the limit a few rounds apart, and the first one must not look slow.
-    long usual = usual(cause, (100 + limit.percentile) / 2, rounds);
-    return usual >= 0 && delays.countAtLeast(limit.factor * usual, rounds) >= needed
+    int higher = (100 + limit.percentile) / 2;
+    long usual = usual(cause, higher, rounds);
+    long unusual = Math.max(limit.factor * usual, likeOwnStalls(higher, rounds));
+    return usual >= 0 && delays.countAtLeast(unusual, rounds) >= needed
         ? slowness(cause, delays.percentile(limit.percentile, rounds), usual)
         : null;
   }
@@ -95,9 +98,6 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
   /**
    * The median of this percentile over the peers. It is the upper median, so if half of the peers
    * are slow, their delay counts as normal.
-   *
-   * <p>For answers, it is at least the observer's own delay. An observer that stalls probes only
-   * between its stalls, so peers that stall at the same moments look quick to it.
    */
   private long usual(Slowness.Cause cause, int percentile, int rounds) {
     long[] known =
@@ -106,10 +106,15 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
             .filter(nanos -> nanos >= 0)
             .sorted()
             .toArray();
-    long median = known.length == 0 ? Delays.UNKNOWN : known[known.length / 2];
-    return isDisk(cause)
-        ? median
-        : Math.max(median, peers.get(0).answers().percentile(percentile, rounds));
+    return known.length == 0 ? Delays.UNKNOWN : known[known.length / 2];
+  }
+
+  /**
+   * The longest delay that is no worse than the observer's own stalls. If all brokers stall, their
+   * timing decides which of them seem quick, and whose flushes seem slow.
+   */
+  private long likeOwnStalls(int percentile, int rounds) {
+    return 2 * peers.get(0).answers().percentile(percentile, rounds);
   }
 
   private static Delays delays(BrokerDelays of, Slowness.Cause cause) {

@@ -40,6 +40,14 @@ class SlownessRuleTest {
   }
 
   @Test
+  void observerThatStalls_blamesNoDiskForSimilarDelays() {
+    List<BrokerDelays> peers = List.of(flushing(290, 1), flushing(1, 1));
+
+    assertThat(new SlownessRule(flushing(1, 300), peers).find()).isNull();
+    assertThat(new SlownessRule(flushing(1, 900), peers).find()).isNotNull();
+  }
+
+  @Test
   void slowStart_doesNotCount() {
     assertThat(rule(answering(round -> round < 48 ? 300 : 1), FAST).find()).isNull();
   }
@@ -87,6 +95,14 @@ class SlownessRuleTest {
 
   private static SlownessRule rule(BrokerDelays broker, BrokerDelays other) {
     return new SlownessRule(broker, List.of(FAST, other));
+  }
+
+  private static BrokerDelays flushing(long answerMillis, long flushMillis) {
+    BrokerDelays delays = new BrokerDelays();
+    for (int round = 0; round < 100; round++) {
+      delays.answered(answerMillis * MILLI, new DiskDelay("/data", flushMillis * MILLI, 0));
+    }
+    return delays;
   }
 
   private static BrokerDelays refusing(int rounds) {
