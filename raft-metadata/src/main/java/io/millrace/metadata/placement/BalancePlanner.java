@@ -57,6 +57,10 @@ public final class BalancePlanner {
     long bytes() {
       return before.bytes();
     }
+
+    boolean isCopied() {
+      return !before.brokers().containsAll(brokers);
+    }
   }
 
   /** A broker and the replicas on it. */
@@ -620,7 +624,20 @@ public final class BalancePlanner {
     return low;
   }
 
+  /** The last step, because it leaves the sets of replicas incomplete. */
   private void balanceLeaders() {
+    // The passes repeat many times, so they leave out the partitions that cannot change.
+    BitSet changeable = new BitSet();
+    for (int index = 0; index < partitions.size(); index++) {
+      Planned one = partitions.get(index);
+      changeable.set(
+          index,
+          one.isCopied()
+              || one.brokers.stream()
+                  .map(loads::get)
+                  .anyMatch(load -> load != null && isFilled(load)));
+    }
+    loads.values().forEach(load -> load.replicas.and(changeable));
     boolean changed = true;
     while (changed) { // each change makes the numbers of two brokers more even
       changed = false;
@@ -635,7 +652,7 @@ public final class BalancePlanner {
 
   // Makes the broker with the fewest leaders the preferred leader, if that improves the balance.
   private boolean preferAnother(Planned one, Load leader) {
-    boolean isCopied = !one.before.brokers().containsAll(one.brokers);
+    boolean isCopied = one.isCopied();
     Load successor = null;
     for (int id : one.brokers) {
       Load other = loads.get(id);
