@@ -60,7 +60,7 @@ class ErasureRulesTest {
   @ArchTest
   void onlyTheEraserRemovesTheDirectoryOfALog(JavaClasses classes) {
     assertThat(
-            accesses(classes, LogStorage.class, List.of("delete"))
+            accesses(classes, LogStorage.class, List.of("delete", "deleteContents"))
                 .filter(
                     access -> access.getOriginOwner().getPackageName().endsWith(".log.directory"))
                 .filter(access -> !type(access).equals("LogEraser"))
@@ -68,6 +68,7 @@ class ErasureRulesTest {
                 .collect(Collectors.toSet()))
         .containsExactlyInAnyOrder(
             "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
+            "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "KeptLogs.moveBack", // the rest remove single files
             "LogCatalog.completeCopy",
             "LogCatalog.moveAway",
