@@ -110,7 +110,7 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
   }
 
   /**
-   * The longest delay that is no worse than the observer's own stalls. If all brokers stall, their
+   * Twice the observer's own stalls. Shorter delays prove nothing: if all brokers stall, only their
    * timing decides which of them seem quick, and whose flushes seem slow.
    */
   private long likeOwnStalls(int percentile, int rounds) {
