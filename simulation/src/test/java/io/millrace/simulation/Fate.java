@@ -46,13 +46,13 @@ final class Fate {
   }
 
   void start() {
+    calm = false;
     loop.schedule(this::strike, SECOND);
     watch();
   }
 
   void startWithoutDeletions() {
     deletesTopics = false;
-    calm = false;
     start();
   }
 

@@ -199,6 +199,7 @@ final class SimulatedCluster implements AutoCloseable {
 
   /** Starts the nodes and their load, for a test that injects its own faults. */
   void startWithoutFaults() {
+    fate.end(); // or it would cut off brokers that rejoin an in-sync set
     startWithoutLoad(Map.of());
     for (int i = 0; i < partitions; i++) {
       producers.add(new SimulatedProducer(this, i, false));
