@@ -130,6 +130,8 @@ class RestoreSimulationTest {
       }
       cluster.time().runUntil("replica is back", () -> isInSyncFollower(victim.id), 60 * SECOND);
 
+      // An older high watermark would hide records, and may lie in a gap that compaction has left.
+      cluster.time().runUntil("all is committed", () -> isCommitted(log(victim.id)), 30 * SECOND);
       assertThat(keys(log(victim.id))).doesNotContain("gone");
       fill(3);
       awaitSync();
@@ -275,9 +277,16 @@ class RestoreSimulationTest {
             }
           }
         }
+        assertThat(data.nextOffset())
+            .as("offset after a read, in a log that is stable up to %d", log.lastStableOffset())
+            .isGreaterThan(next);
         next = data.nextOffset();
       }
       return keys;
+    }
+
+    private static boolean isCommitted(PartitionLog log) {
+      return log.highWatermark() == log.logEndOffset();
     }
 
     private boolean isInSyncFollower(int id) {
