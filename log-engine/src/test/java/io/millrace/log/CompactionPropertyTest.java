@@ -74,7 +74,7 @@ final class CompactionPropertyTest {
       cleanings += history.cleanings;
       readers += history.readers;
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(cleanings).as("cleanings in all").isGreaterThan(SEEDS.size() * 2L);
       assertThat(readers).as("readers that reached the end").isGreaterThan(SEEDS.size() * 2L);
     }

@@ -12,6 +12,9 @@ public final class Seeds {
   private static final Seeds CHOSEN =
       new Seeds(System.getProperty("millrace.seed"), System.getProperty("millrace.seeds"));
 
+  /** As in the profile "thorough". */
+  static final int COUNT_IN_CI = 24;
+
   private static final int MAX_OWN_SEEDS = 100_003;
 
   private final long first;
@@ -37,12 +40,12 @@ public final class Seeds {
   }
 
   /**
-   * Whether these are the build's own seeds. Only then may a test demand that its seeds reach a
-   * rare state or do a minimum of work. A run that chooses its first seed repeats a failure or
-   * searches for one, and an uneventful seed is not a failure.
+   * Whether the seeds include all of CI's. Only then may a test demand that its seeds reach a rare
+   * state or do a minimum of work. Any change to the simulated code can make other seeds
+   * uneventful, and CI would not notice that they fail.
    */
-  public static boolean areFixed() {
-    return System.getProperty("millrace.seed") == null;
+  public static boolean areThorough() {
+    return CHOSEN.includeThoseOfCi();
   }
 
   /** A share of the seeds, for a slow simulation. At least one. */
@@ -53,6 +56,10 @@ public final class Seeds {
   /** The same, for a test whose seeds select one of several variants in turn. */
   public static List<Long> oneIn(int share, int variants) {
     return CHOSEN.select(share, variants);
+  }
+
+  boolean includeThoseOfCi() {
+    return first == 1 && count >= COUNT_IN_CI;
   }
 
   List<Long> select(int share, int variants) {

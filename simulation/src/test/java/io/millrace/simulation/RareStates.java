@@ -24,9 +24,9 @@ final class RareStates {
     return counts.getOrDefault(state, 0);
   }
 
-  /** Fails unless the {@linkplain Seeds#areFixed fixed seeds} have reached all these states. */
+  /** Fails if the {@linkplain Seeds#areThorough seeds of CI} have missed one of these states. */
   void assertReached(String... states) {
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(counts).as("rare states that the seeds have reached").containsKeys(states);
     }
   }

@@ -18,7 +18,7 @@ class ReplicationSimulationTest {
   void compactedTopicUnderFaults_keepsTheLatestOfEachKey() {
     List<Long> seeds = Seeds.oneIn(4);
     long removed = simulate(true, seeds);
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(removed).as("records removed by compaction").isGreaterThan(seeds.size() * 50L);
     }
   }
@@ -43,7 +43,7 @@ class ReplicationSimulationTest {
         }
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(remoteOnly).as("records that left the disks").isGreaterThan(seeds.size() * 50L);
     }
   }
@@ -73,7 +73,7 @@ class ReplicationSimulationTest {
         }
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(damaged).as("damaged replicas").isGreaterThanOrEqualTo(2 * seeds.size());
     }
   }
@@ -89,7 +89,7 @@ class ReplicationSimulationTest {
       acknowledged += seen.acknowledgedBatches();
       consumed += seen.consumedBatches();
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(acknowledged).isGreaterThan(seeds.size() * 50L);
       assertThat(consumed).isGreaterThan(seeds.size() * 50L);
     }

@@ -154,7 +154,7 @@ class RestoreSimulationTest {
         node.start();
         cluster.time().runUntil("all in sync", this::areInSyncWithoutRebuild, 30 * SECOND);
       }
-      if (Seeds.areFixed()) {
+      if (Seeds.areThorough()) {
         assertThat(log(state().leader()).removedTombstonesEnd()).isPositive();
       }
     }

@@ -82,7 +82,7 @@ class RandomOperationsTest {
         }
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(last).hasSizeGreaterThan(10);
     }
   }

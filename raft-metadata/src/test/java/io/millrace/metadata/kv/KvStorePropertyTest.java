@@ -83,7 +83,7 @@ class KvStorePropertyTest {
         assertThat(follower.revision).isEqualTo(log.view().revision());
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(follower.snapshots).as("some gaps were longer than the history").isGreaterThan(1);
       assertThat(follower.snapshots).as("some gaps were shorter").isLessThan(20);
     }

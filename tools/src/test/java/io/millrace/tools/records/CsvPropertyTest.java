@@ -78,7 +78,7 @@ class CsvPropertyTest {
       read(table, told, "--delimiter=" + table.delimiter(), "--header-line=" + table.headerLine());
       assertThat(told).as(table.text()).isEqualTo(table.records());
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(refused).as("refused tables without a title").isLessThan(TABLES / 10);
     }
   }

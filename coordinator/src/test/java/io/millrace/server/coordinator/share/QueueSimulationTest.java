@@ -54,7 +54,7 @@ class QueueSimulationTest {
       records += run.model.size();
       confirmed += run.model.values().stream().filter(record -> record.acceptConfirmed).count();
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(confirmed).as("accepts that exercise the invariants").isGreaterThan(records / 2);
     }
   }

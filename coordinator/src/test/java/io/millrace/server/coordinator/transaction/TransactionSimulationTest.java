@@ -67,7 +67,7 @@ class TransactionSimulationTest {
                 attempt.outcome == Outcome.ABORTED ? -1L : (long) attempt.partitions.size());
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(committed).as("committed transactions, seed %d", seed).isGreaterThan(20);
     }
   }

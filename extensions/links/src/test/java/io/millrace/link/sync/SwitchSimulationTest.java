@@ -45,7 +45,7 @@ class SwitchSimulationTest {
         committed += sum(one.offsets);
       }
     }
-    if (Seeds.areFixed()) {
+    if (Seeds.areThorough()) {
       assertThat(copied)
           .as("groups that never move would skip nothing too")
           .isGreaterThan(committed / 2);
