@@ -140,7 +140,7 @@ class MemoryTrialsIT {
                     "resourceType",
                     (byte) 32,
                     "resourceName",
-                    "g".repeat(9_000) + i,
+                    i + "g".repeat(9_000), // names that differ early are quick to compare
                     "name",
                     "share.order",
                     "value",
