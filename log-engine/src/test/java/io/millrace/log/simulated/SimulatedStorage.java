@@ -13,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -259,18 +260,7 @@ public final class SimulatedStorage implements LogStorage {
     changesLeft = Long.MAX_VALUE;
     died = false;
     if (random != null) {
-      TreeMap<String, Node> all = new TreeMap<>(directory.durableNames);
-      all.putAll(directory.names);
-      for (String each : all.keySet()) {
-        Node now = directory.names.get(each);
-        if (now != directory.durableNames.get(each) && random.nextBoolean()) {
-          if (now == null) {
-            directory.durableNames.remove(each);
-          } else {
-            directory.durableNames.put(each, now);
-          }
-        }
-      }
+      keepSomeNames(directory, random);
     }
     directory.names = new TreeMap<>(directory.durableNames);
     for (Node node : directory.names.values()) {
@@ -280,6 +270,32 @@ public final class SimulatedStorage implements LogStorage {
         crash((Content) node, random);
       }
     }
+  }
+
+  private static void keepSomeNames(Directory directory, SplittableRandom random) {
+    List<Node> synced = List.copyOf(directory.durableNames.values());
+    TreeMap<String, Node> all = new TreeMap<>(directory.durableNames);
+    all.putAll(directory.names);
+    for (String each : all.keySet()) {
+      Node now = directory.names.get(each);
+      if (now != directory.durableNames.get(each) && random.nextBoolean()) {
+        if (now == null) {
+          directory.durableNames.remove(each);
+        } else {
+          directory.durableNames.put(each, now);
+        }
+      }
+    }
+    // File systems commit a rename as a whole, so a directory keeps exactly one of its two names.
+    directory.names.forEach(
+        (name, node) -> {
+          if (node instanceof Directory
+              && synced.contains(node)
+              && Collections.frequency(directory.durableNames.values(), node) != 1) {
+            directory.durableNames.values().removeIf(node::equals);
+            directory.durableNames.put(name, node);
+          }
+        });
   }
 
   private static void crash(Content content, @Nullable SplittableRandom random) {
