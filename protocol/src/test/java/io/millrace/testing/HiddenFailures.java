@@ -34,6 +34,8 @@ public final class HiddenFailures
   static {
     // Tracks every buffer. The level "paranoid" also records each access, which is much slower.
     System.getProperties().putIfAbsent("io.netty.leakDetection.samplingInterval", "1");
+    // A second stack trace for each buffer would only explain a use after the release.
+    System.getProperties().putIfAbsent("io.netty.leakDetection.trackClose", "false");
   }
 
   /** Returns what would fail the current test. For tests that provoke such a failure. */
