@@ -536,6 +536,7 @@ class SelfBalancingTest {
         catchUp(cluster);
       }
     }
+    cluster.time.runFor((HEAL_SECONDS + 15) * SECOND); // until a stopped broker counts as lost
     settle(cluster);
 
     assertThat(partitions(cluster))
