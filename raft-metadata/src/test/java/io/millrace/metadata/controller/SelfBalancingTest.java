@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -537,6 +538,11 @@ class SelfBalancingTest {
       }
     }
     cluster.time.runFor((HEAL_SECONDS + 15) * SECOND); // until a stopped broker counts as lost
+    // With fewer brokers than replicas, a move rightly waits for its lost target.
+    for (int id = 11; id < 19 && brokersThatTakeReplicas(cluster) < FACTOR; id++) {
+      drain(cluster, id, false);
+      cluster.time.runFor(SECOND);
+    }
     settle(cluster);
 
     assertThat(partitions(cluster))
@@ -670,6 +676,10 @@ class SelfBalancingTest {
 
   private static List<PartitionImage> partitions(SimulatedControllers cluster) {
     return Objects.requireNonNull(cluster.image().topics().topic("t")).partitions();
+  }
+
+  private static long brokersThatTakeReplicas(SimulatedControllers cluster) {
+    return IntStream.range(11, 19).filter(cluster.image()::takesReplicas).count();
   }
 
   private static long moving(SimulatedControllers cluster) {
