@@ -276,7 +276,7 @@ final class PartitionLane {
       case SUCCEED, SUCCEED_WITHOUT_OFFSET -> batch.succeed(-1, -1, ledger);
       case RETRY, OUT_OF_SEQUENCE -> {
         if (isOver) {
-          endBadly(batch, error, reason);
+          endBadly(batch, error, reason + "; " + deliveryTimeout() + " allows no further attempt");
         } else {
           batch.retryAt(nowNanos + backoffNanos);
           putBack(List.of(batch));
@@ -285,7 +285,7 @@ final class PartitionLane {
       case SPLIT -> {
         mayGrow = false;
         if (isOver) {
-          endBadly(batch, error, reason);
+          endBadly(batch, error, reason + "; " + deliveryTimeout() + " allows no further attempt");
         } else {
           LOG.debug("batch split partition={} records={}", partition, batch.recordCount());
           putBack(batch.split(rules.batchSize()));
@@ -389,11 +389,15 @@ final class PartitionLane {
         batch.recordCount()
             + " records for "
             + partition
-            + " were not acknowledged within delivery.timeout.ms="
-            + rules.deliveryNanos() / 1_000_000
+            + " were not acknowledged within "
+            + deliveryTimeout()
             + ", attempts="
             + batch.attempts()
             + (batch.attempts() == 0 ? ": never sent, probably because there is no leader" : ""));
+  }
+
+  private String deliveryTimeout() {
+    return "delivery.timeout.ms=" + rules.deliveryNanos() / 1_000_000;
   }
 
   private void endBadly(ProducerBatch batch, ErrorCode error, String reason) {

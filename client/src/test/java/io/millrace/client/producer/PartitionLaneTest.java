@@ -10,6 +10,7 @@ import io.millrace.client.producer.ProducerIdentity.Identity;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Compression;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,20 @@ class PartitionLaneTest {
     idempotent.failed(requireNonNull(idempotent.take()), ErrorCode.INVALID_RECORD, "", 4, 0);
 
     assertThat(idempotent.take()).isSameAs(sent.get(1));
+  }
+
+  @Test
+  void failureShortlyBeforeTheDeliveryTimeout_namesTheCauseAndTheLimit() {
+    PendingRecord record = record(0);
+    lane.append(record, 0);
+    ProducerBatch batch = requireNonNull(lane.take());
+
+    lane.failed(batch, ErrorCode.REQUEST_TIMED_OUT, "no response", DELIVERY_NANOS - 1, 1);
+
+    assertThat(record)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContainingAll("no response", "delivery.timeout.ms=");
   }
 
   @Test
