@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class FileDamage {
 
   private static final String ID_FILE = "partition.metadata";
+  private static final String NOTE_FILE = "set-aside";
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: (\\S+)");
 
   private final SimulatedCluster cluster;
@@ -38,6 +39,7 @@ final class FileDamage {
   private final Set<Uuid> harmedTopics = new HashSet<>();
   private final Map<String, byte[]> idFiles = new TreeMap<>();
   private final Set<Uuid> topicsWithoutId = new HashSet<>();
+  private final Set<Uuid> topicsWithoutNote = new HashSet<>();
   private boolean hasStaleMark;
   private boolean harmedJournal;
   private boolean harmedLogAside;
@@ -110,6 +112,7 @@ final class FileDamage {
       model.looksRestored(id);
     }
     model.damagedIds(id, topicsWithoutId::contains);
+    model.damagedNotes(id, topicsWithoutNote::contains);
     if (wasClean) {
       model.harmed(id, harmedTopics::contains);
     } else {
@@ -145,6 +148,8 @@ final class FileDamage {
       noteLossIn(log, topic);
     } else if (path.endsWith(ID_FILE)) {
       noteIdOf(log, topic, id);
+    } else if (log.startsWith("stray.") && path.endsWith(NOTE_FILE)) {
+      topicsWithoutNote.add(Objects.requireNonNull(topic));
     }
   }
 

@@ -246,6 +246,21 @@ final class RecordModel {
         });
   }
 
+  /**
+   * A broker's logs of unknown topics have lost their notes, so each is listed as a topic of its
+   * own. Their records must still turn up.
+   */
+  void damagedNotes(int broker, Predicate<Uuid> topics) {
+    partitions.forEach(
+        (place, partition) -> {
+          if (topics.test(place.topicId())
+              && !kept.contains(place.topicId())
+              && partition.holders.contains(broker)) {
+            excuse(place, false, true);
+          }
+        });
+  }
+
   /** The cluster takes a broker's disk for a restored one, although it has all its records. */
   void looksRestored(int broker) {
     partitions.values().forEach(partition -> partition.doubt(broker));
