@@ -136,7 +136,7 @@ public interface LogManager {
   }
 
   /**
-   * Removes logs that {@link #keep} has kept. Any thread.
+   * Removes logs that {@link #keep} has kept. Blocks on the disk; any thread.
    *
    * @param obsolete chooses them by topic id and partition
    */

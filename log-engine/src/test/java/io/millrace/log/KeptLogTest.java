@@ -110,6 +110,24 @@ class KeptLogTest {
     assertThat(keptDirectories(fixture)).isEmpty();
   }
 
+  /** The replica has moved away and back, and the broker dies before the old files are gone. */
+  @Test
+  void erasedKeptLog_doesNotComeBack_inPlaceOfANewerLog() {
+    LogFixture fixture = new LogFixture("file.delete.delay.ms", "60000");
+    fixture.append("old");
+    keep(fixture);
+    fixture.manager.eraseKept((topic, partition) -> true);
+    open(fixture, ID);
+    fixture.append("new");
+    fixture.crashAndReopen();
+
+    keep(fixture);
+    open(fixture, ID);
+
+    assertThat(fixture.values()).containsExactly("new");
+    assertThat(fixture.manager.setAsideLogs(topic -> true)).isEmpty();
+  }
+
   @Test
   void keptLog_tellsItsEnd_andCanBeSetAside() throws IOException {
     LogFixture fixture = written();

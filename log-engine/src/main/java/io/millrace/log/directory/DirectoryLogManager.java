@@ -548,7 +548,7 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized void eraseKept(BiPredicate<Uuid, Integer> obsolete) {
     for (Served served : directories) {
-      served.runtime().catalog().kept().erase(obsolete);
+      served.runtime().catalog().kept().eraseMoved(obsolete);
     }
   }
 
@@ -556,7 +556,7 @@ public final class DirectoryLogManager implements LogManager {
   public synchronized void eraseTopics(Predicate<Uuid> purged) {
     for (Served served : directories) {
       LogCatalog catalog = served.runtime().catalog();
-      catalog.kept().erase((topicId, partition) -> purged.test(topicId));
+      catalog.kept().erasePurged(purged);
       if (!served.runtime().isOnline()) { // a full disk needs the space now
         for (SegmentedLog log : List.copyOf(catalog.logs())) {
           if (purged.test(log.id().topicId())) {

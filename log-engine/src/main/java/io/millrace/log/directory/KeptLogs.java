@@ -329,16 +329,50 @@ final class KeptLogs {
     }
   }
 
-  /** Removes the files of these partitions in the background. */
-  void erase(BiPredicate<Uuid, Integer> obsolete) {
+  /** Removes the files of these topics in the background. A crash can bring a log back. */
+  void erasePurged(Predicate<Uuid> purged) {
     for (Entry entry : entries.values()) {
-      if (obsolete.test(entry.log.id().topicId(), entry.log.id().partition())) {
-        remove(entry.log);
-        entry
-            .closed
-            .thenRun(() -> eraser.eraseKept(entry.log))
-            .exceptionally(TaskFailures::reportIfBug);
+      if (purged.test(entry.log.id().topicId())) {
+        erase(entry, entry.log.directory());
       }
     }
+  }
+
+  /**
+   * As {@link #erasePurged}, for partitions whose replicas can return to this broker. Their
+   * directories are renamed first, or after a crash the old log could pass for the newer one.
+   */
+  void eraseMoved(BiPredicate<Uuid, Integer> moved) {
+    for (Entry entry : entries.values()) {
+      if (moved.test(entry.log.id().topicId(), entry.log.id().partition())) {
+        erase(entry, renameForErasure(entry.log));
+      }
+    }
+  }
+
+  /** Returns the name that the directory has afterwards. */
+  private String renameForErasure(KeptLog log) {
+    TopicPartitionId id = log.id();
+    String directory = log.directory();
+    // A start removes such a name. With the real id, it would say that a newer log was erased.
+    Uuid unused = KeptLog.derivedId(directory + " " + clock.monotonicNanos());
+    String erased =
+        DirectoryOpener.deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
+    try {
+      storage.rename(directory, erased);
+      directory = erased;
+      storage.syncDirectory("");
+    } catch (IOException e) {
+      disk.failed(e);
+    }
+    return directory;
+  }
+
+  private void erase(Entry entry, String directory) {
+    remove(entry.log);
+    entry
+        .closed
+        .thenRun(() -> eraser.eraseKept(new KeptLog(directory, entry.log.note())))
+        .exceptionally(TaskFailures::reportIfBug);
   }
 }
