@@ -34,7 +34,7 @@ public final class HiddenFailures
   static {
     // Tracks every buffer. The level "paranoid" also records each access, which is much slower.
     System.getProperties().putIfAbsent("io.netty.leakDetection.samplingInterval", "1");
-    // A second stack trace for each buffer would only explain a use after the release.
+    // Recording each release is slow, and does not help to find leaks.
     System.getProperties().putIfAbsent("io.netty.leakDetection.trackClose", "false");
   }
 

@@ -33,7 +33,7 @@ class SeedsTest {
 
   /** With fewer seeds, CI would silently stop demanding rare states. */
   @Test
-  void thoroughProfile_hasTheCountOfCi() throws IOException {
+  void thoroughProfile_runsTheExpectedNumberOfSeeds() throws IOException {
     assertThat(Files.readString(Path.of("../pom.xml")))
         .contains("<millrace.seeds>" + Seeds.COUNT_IN_CI + "</millrace.seeds>");
   }

@@ -354,7 +354,7 @@ final class KeptLogs {
   private String renameForErasure(KeptLog log) {
     TopicPartitionId id = log.id();
     String directory = log.directory();
-    // A start removes such a name. With the real id, it would say that a newer log was erased.
+    // The next start removes this directory. The real topic id would mark a newer log as erased.
     Uuid unused = KeptLog.derivedId(directory + " " + clock.monotonicNanos());
     String erased =
         DirectoryOpener.deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));

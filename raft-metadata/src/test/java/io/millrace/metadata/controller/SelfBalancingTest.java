@@ -538,7 +538,7 @@ class SelfBalancingTest {
       }
     }
     cluster.time.runFor((HEAL_SECONDS + 15) * SECOND); // until a stopped broker counts as lost
-    // With fewer brokers than replicas, a move rightly waits for its lost target.
+    // With fewer brokers than replicas, a move has to wait for its lost target.
     for (int id = 11; id < 19 && brokersThatTakeReplicas(cluster) < FACTOR; id++) {
       drain(cluster, id, false);
       cluster.time.runFor(SECOND);
