@@ -15,14 +15,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeptLogTest {
   private static final TopicPartitionId SUCCESSOR =
       new TopicPartitionId(new Uuid(9, 9), ID.topic(), ID.partition());
 
   /** A log that starts at "b". Its records are durable only in the journal. */
-  private static LogFixture written() {
-    LogFixture fixture = new LogFixture();
+  private static LogFixture written(String... settings) {
+    LogFixture fixture = new LogFixture(settings);
     List.of("a", "b", "c").forEach(fixture::append);
     fixture.log.setHighWatermark(3);
     fixture.log.advanceLogStart(1);
@@ -78,9 +80,6 @@ class KeptLogTest {
     if (seed % 2 == 0) {
       fixture.disk.crash();
     } else {
-      // The simulated disk would tear a rename in two, which file systems do not.
-      fixture.disk.kill();
-      fixture.disk.syncDirectory("");
       fixture.disk.crash(new SplittableRandom(seed * 1000 + step));
     }
     fixture.reopenDirectory();
@@ -108,6 +107,25 @@ class KeptLogTest {
     fixture.manager.eraseKept((topic, partition) -> topic.equals(ID.topicId()));
     fixture.run();
     assertThat(keptDirectories(fixture)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erasedKeptLog_isNotReportedAsMissingAfterACrash(boolean purged) throws IOException {
+    LogFixture fixture = written("file.delete.delay.ms", "0");
+    keep(fixture);
+
+    if (purged) {
+      fixture.manager.eraseTopics(topic -> true);
+    } else {
+      fixture.manager.eraseKept((topic, partition) -> true);
+    }
+    fixture.run();
+    assertThat(keptDirectories(fixture)).isEmpty();
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
   }
 
   /** The replica has moved away and back, and the broker dies before the old files are gone. */

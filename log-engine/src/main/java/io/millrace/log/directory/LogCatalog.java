@@ -582,6 +582,8 @@ final class LogCatalog {
     logs.remove(name, log);
     eraser.beginLeaving(name);
     appendLoop.execute(log::dropTail);
+    // Once the kept log is erased, its entry in an old checkpoint would look like a lost log.
+    appendLoop.execute(() -> host.checkpointSoon(() -> {}));
     disk.runLater(
         () -> {
           log.closeFiles();
