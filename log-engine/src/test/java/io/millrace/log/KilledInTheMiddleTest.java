@@ -58,7 +58,8 @@ final class KilledInTheMiddleTest {
     endings.add(SimulatedStorage::kill);
     endings.add(SimulatedStorage::crash);
     for (long seed : WAYS_TO_LOSE_POWER) {
-      endings.add(disk -> disk.crash(new SplittableRandom(seed)));
+      SplittableRandom random = new SplittableRandom(seed); // each change gets another loss
+      endings.add(disk -> disk.crashKeepingSome(random));
     }
     return endings;
   }
@@ -157,7 +158,7 @@ final class KilledInTheMiddleTest {
               fixture.log.appendAsLeader(Batches.of(1, "v" + i), LogFixture.EPOCH);
             }
             fixture.appendLoop.runOne(); // written, not flushed
-            fixture.disk.crash(new SplittableRandom(end));
+            fixture.disk.crash(new SplittableRandom(Seeds.shifted(end)));
             fixture.reopen();
             List<String> values = fixture.values();
             assertThat(values).hasSizeBetween(end, end + 3).isEqualTo(from(0, values.size()));

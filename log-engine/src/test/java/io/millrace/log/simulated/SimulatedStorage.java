@@ -223,6 +223,11 @@ public final class SimulatedStorage implements LogStorage {
     crash(root, random.nextBoolean() ? random : null);
   }
 
+  /** Loses power. A random part of what was not forced survives. */
+  public void crashKeepingSome(SplittableRandom random) {
+    crash(root, random);
+  }
+
   /** Kills the process: the disk keeps everything, open files and the lock are gone. */
   public void kill() {
     incarnation++;
