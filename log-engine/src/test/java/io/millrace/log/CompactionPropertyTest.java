@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class CompactionPropertyTest {
 
-  private static final List<Long> SEEDS = Seeds.oneIn(4);
+  private static final List<Long> SEEDS = Seeds.oneIn(4, 3);
   private static final int STEPS = 220;
   private static final int KEYS = 12;
   private static final long DELETE_RETENTION_MS = 700;

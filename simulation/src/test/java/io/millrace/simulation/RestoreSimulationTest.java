@@ -54,7 +54,7 @@ class RestoreSimulationTest {
   @ParameterizedTest
   @EnumSource
   void restoredReplica_isRebuiltBeforeItIsInSync(Meanwhile meanwhile) {
-    for (long seed : Seeds.oneIn(4)) {
+    for (long seed : Seeds.oneIn(4, Copy.values().length)) {
       Copy copy = Copy.values()[Math.floorMod(seed - 1, Copy.values().length)];
       run(seed, story -> story.restore(copy, meanwhile));
     }

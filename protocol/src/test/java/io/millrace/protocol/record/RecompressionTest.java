@@ -2,6 +2,7 @@ package io.millrace.protocol.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +20,8 @@ class RecompressionTest {
   void recompressedBatch_differsOnlyInItsCodec(Compression target) {
     for (Compression from : Compression.values()) {
       // given
-      List<RandomRecords.Draft> drafts = RandomRecords.drafts(new Random(target.id() * 7 + 1));
+      List<RandomRecords.Draft> drafts =
+          RandomRecords.drafts(new Random(Seeds.shifted(target.id() * 7L + 1)));
       MemoryRecords records =
           RandomRecords.build(
               drafts,

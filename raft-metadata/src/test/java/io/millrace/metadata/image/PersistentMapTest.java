@@ -2,6 +2,7 @@ package io.millrace.metadata.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ class PersistentMapTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void everyVersion_staysUnchanged(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
+    SplittableRandom random = new SplittableRandom(Seeds.shifted(seed));
     List<PersistentMap<Integer, Integer>> versions = new ArrayList<>();
     List<TreeMap<Integer, Integer>> models = new ArrayList<>();
     PersistentMap<Integer, Integer> map = PersistentMap.empty();

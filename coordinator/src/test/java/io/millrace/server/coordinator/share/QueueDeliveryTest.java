@@ -14,6 +14,7 @@ import io.millrace.server.coordinator.share.QueueWorld.Member;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.ShareConfig;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -221,7 +222,10 @@ class QueueDeliveryTest extends QueueFixture {
     log.headers = true;
     long now = world.loop.wallMillis();
     List<Job> jobs =
-        new SplittableRandom(1).longs(1_000, now, now + 60_000).mapToObj(Job::dueAt).toList();
+        new SplittableRandom(Seeds.shifted(1))
+            .longs(1_000, now, now + 60_000)
+            .mapToObj(Job::dueAt)
+            .toList();
     log.send(jobs);
 
     for (int i = 0; i < jobs.size(); i++) {

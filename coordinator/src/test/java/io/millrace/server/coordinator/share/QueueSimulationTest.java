@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * retention and compaction.
  */
 class QueueSimulationTest {
-  private static final List<Long> SEEDS = Seeds.oneIn(2);
+  private static final List<Long> SEEDS = Seeds.oneIn(2, 6);
   private static final int FAULTS = 40;
   private static final int MEMBERS = 5;
   private static final int LOCK_MS = 300;

@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -15,7 +16,7 @@ class ShareAssignorTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 7, 30})
   void whileMembersComeAndGo_assignmentIsCompleteEvenAndStable(int partitions) {
-    SplittableRandom random = new SplittableRandom(partitions);
+    SplittableRandom random = new SplittableRandom(Seeds.shifted(partitions));
     SortedMap<String, Set<Integer>> members = new TreeMap<>(Map.of("stays", Set.of()));
     for (int step = 0; step < 200; step++) {
       members.compute("m" + random.nextInt(24), (id, had) -> had == null ? Set.of() : null);
