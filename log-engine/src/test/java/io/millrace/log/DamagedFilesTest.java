@@ -563,6 +563,38 @@ class DamagedFilesTest {
   @ParameterizedTest
   @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
   void logOfADeletedTopic_comesBackWhole_orReportsItsSegment(Harm harm) throws IOException {
+    harmEachFileOfAKeptLog(
+        harm,
+        (history, file) -> {
+          String report = history.start();
+
+          assertThat(report == null || file.endsWith(".log")).as("%s: %s", file, report).isTrue();
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
+  void logOfADeletedTopic_tellsItsEnd_unlessASegmentIsHarmed(Harm harm) throws IOException {
+    harmEachFileOfAKeptLog(
+        harm,
+        (history, file) -> {
+          long end = history.fixture.log.logEndOffset();
+          history.fixture.reopenDirectory();
+
+          if (!file.endsWith(".log")) {
+            assertThat(history.fixture.manager.keptEnds().values())
+                .as(file)
+                .extracting(EpochEnd::endOffset)
+                .containsExactly(end);
+          }
+        });
+  }
+
+  private interface HarmedFileCheck {
+    void run(History history, String file) throws IOException;
+  }
+
+  private static void harmEachFileOfAKeptLog(Harm harm, HarmedFileCheck check) throws IOException {
     boolean isLast = false;
     for (int i = 0; !isLast; i++) {
       History history = new History(Ending.STOP);
@@ -579,9 +611,7 @@ class DamagedFilesTest {
       isLast = i == names.size() - 1;
       history.put(file, harm.of(AtomicFile.read(fixture.disk, file), null));
 
-      String report = history.start();
-
-      assertThat(report == null || file.endsWith(".log")).as("%s: %s", file, report).isTrue();
+      check.run(history, file);
       fixture.manager.abandon();
     }
   }

@@ -413,7 +413,10 @@ public final class LogRecovery {
    * syncs the root.
    */
   private void makeDurable() throws IOException {
-    PartitionMetadata.force(storage, directory);
+    // A kept log has its id in its name, and an undelete replaces a missing file.
+    if (storage.exists(AtomicFile.join(directory, PartitionMetadata.FILE))) {
+      PartitionMetadata.force(storage, directory);
+    }
     String path = AtomicFile.join(directory, FlushUnit.EPOCHS_FILE);
     AtomicFile.updateUnsynced(storage, path, epochs.encode());
     storage.syncDirectory(directory);
