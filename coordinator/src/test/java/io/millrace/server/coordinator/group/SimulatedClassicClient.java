@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.group;
 
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.JoinGroupRequest;
 import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
@@ -9,6 +10,8 @@ import io.millrace.protocol.message.JoinGroupResponse.JoinGroupResponseMember;
 import io.millrace.protocol.message.LeaveGroupRequest;
 import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
 import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.millrace.protocol.message.SyncGroupResponse;
@@ -91,16 +94,31 @@ final class SimulatedClassicClient extends SimulatedClient {
 
   @Override
   boolean isValid() {
+    return acceptsCommitOf(owned);
+  }
+
+  /** In a consumer group, an older generation may commit only the partitions that it still has. */
+  @Override
+  boolean mayCommit(int partition) {
+    return acceptsCommitOf(Set.of(partition));
+  }
+
+  private boolean acceptsCommitOf(Set<Integer> partitions) {
     Group now = world.shard().group(group);
     if (now == null || epoch < 0 || memberId.isEmpty()) {
       return false;
     }
+    List<OffsetCommitRequestPartition> offsets =
+        partitions.stream().map(one -> new OffsetCommitRequestPartition(one, 0, -1, "")).toList();
     OffsetCommitRequest commit =
         OffsetCommitRequest.builder()
             .groupId(group)
             .memberId(memberId)
             .groupInstanceId(now.type() == GroupType.CLASSIC ? instanceId : null)
             .generationIdOrMemberEpoch(epoch)
+            .topics(
+                List.of(
+                    new OffsetCommitRequestTopic(SimulatedWorld.TOPIC_NAME, Uuid.ZERO, offsets)))
             .build();
     ErrorCode error = now.checkCommit((short) 8, commit, world.image);
     return error == ErrorCode.NONE || error == ErrorCode.REBALANCE_IN_PROGRESS;
