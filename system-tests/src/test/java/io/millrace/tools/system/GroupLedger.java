@@ -179,10 +179,13 @@ final class GroupLedger implements Consumer<MemberEvent> {
   }
 
   /**
-   * Two members may believe that they own a partition only when the first was declared dead, and
-   * then it must not commit any more.
+   * Two members may believe that they own a partition only if one has applied an assignment late,
+   * or if the first was declared dead. A dead member must not commit any more.
    */
   private void checkOverlap(Tenure one, Tenure other, List<String> wrong) {
+    if (wasAppliedLate(one, other) || wasAppliedLate(other, one)) {
+      return;
+    }
     if (one.orderly) {
       wrong.add("two owners: " + one + " and " + other);
       return;
@@ -194,6 +197,26 @@ final class GroupLedger implements Consumer<MemberEvent> {
         wrong.add("a zombie's commit was taken: " + commit + " although " + other);
       }
     }
+  }
+
+  /**
+   * Whether a member has applied an assignment that its epoch had already replaced, and has undone
+   * that in its next callback. The consumer protocol allows this; see "Late assignments" in
+   * docs/design/groups.md.
+   */
+  private boolean wasAppliedLate(Tenure late, Tenure owner) {
+    if (!late.orderly || late.generation != owner.generation || late.to >= owner.to) {
+      return false;
+    }
+    List<MemberEvent> callbacks =
+        sorted().stream()
+            .filter(event -> event.member().equals(late.member) && event.at() < late.to)
+            .filter(event -> Set.of(Kind.ASSIGNED, Kind.REVOKED, Kind.LOST).contains(event.kind()))
+            .toList();
+    int last = callbacks.size() - 1;
+    return last > 0
+        && callbacks.get(last).at() == late.from
+        && callbacks.get(last - 1).kind() == Kind.ASSIGNED;
   }
 
   /** A new owner starts at what was committed: not before what was acknowledged, not after it. */
