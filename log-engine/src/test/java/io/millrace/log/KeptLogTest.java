@@ -39,6 +39,12 @@ class KeptLogTest {
     fixture.run();
   }
 
+  private static void supersede(LogFixture fixture) {
+    fixture.log.takeOutOfService("superseded");
+    fixture.manager.setAside(ID);
+    fixture.run();
+  }
+
   private static void open(LogFixture fixture, TopicPartitionId id) {
     fixture.log = fixture.manager.getOrCreate(id, fixture.config);
     fixture.run();
@@ -123,6 +129,33 @@ class KeptLogTest {
     fixture.run();
     assertThat(keptDirectories(fixture)).isEmpty();
     fixture.disk.kill();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
+  }
+
+  @Test
+  void supersededLog_doesNotHideTheLossOfItsSuccessor() throws IOException {
+    LogFixture fixture = written();
+    supersede(fixture);
+    open(fixture, ID);
+    fixture.append("new");
+    fixture.manager.shutdown();
+    fixture.run();
+    fixture.disk.kill();
+
+    fixture.disk.delete(ID.directoryName());
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs().get(ID)).contains("the directory is missing");
+  }
+
+  @Test
+  void supersededLog_isNotReportedAsMissingAfterACrash() {
+    LogFixture fixture = written();
+    supersede(fixture);
+
+    fixture.disk.crash();
     fixture.reopenDirectory();
 
     assertThat(fixture.manager.damagedLogs()).isEmpty();

@@ -92,16 +92,12 @@ final class DirectoryOpener {
    * directory name.
    */
   static String strayName(LogStorage storage, TopicPartitionId id) throws IOException {
-    String base = strayPrefix(id);
+    String base = "stray." + id.topicId() + "." + id.partition();
     String name = base + "-stray";
     for (int i = 2; storage.exists(name); i++) {
       name = base + "." + i + "-stray";
     }
     return name;
-  }
-
-  private static String strayPrefix(TopicPartitionId id) {
-    return "stray." + id.topicId() + "." + id.partition();
   }
 
   static void markClean(LogStorage storage) throws IOException {
@@ -216,8 +212,9 @@ final class DirectoryOpener {
   }
 
   /**
-   * Flushed logs whose directories are gone. The checkpoint may still name one that was deleted or
-   * set aside right before a crash; then the directory is there under its other name.
+   * Flushed logs whose directories are gone. The checkpoint may still name one that was erased
+   * right before a crash; then the directory is there under its other name. A superseded log
+   * explains nothing, because it can be much older than the missing log.
    */
   private void findMissing(
       DirectoryRuntime runtime, List<String> names, Collection<OffsetsCheckpoint.Entry> checkpoint)
@@ -227,8 +224,7 @@ final class DirectoryOpener {
 
       if (known.recoveryPoint() > known.logStart()
           && !storage.exists(id.directoryName())
-          && !names.contains(deletedName(id))
-          && names.stream().noneMatch(name -> name.startsWith(strayPrefix(id)))) {
+          && !names.contains(deletedName(id))) {
         boolean isInJournal = unreadable.contains(id.directoryName());
         refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);
       }
