@@ -37,6 +37,12 @@ final class SimulatedChannel implements Brokers.Channel {
 
   private long lastArrivalNanos;
 
+  /**
+   * How much longer than the simulated network a real sender waits for an answer. Brokers recognize
+   * an abandoned marker by that wait, so it counts as silence.
+   */
+  private long skippedWaitNanos;
+
   /** The broker's end of the connection. */
   private record Accepted(Server server, Peer peer) {}
 
@@ -70,6 +76,7 @@ final class SimulatedChannel implements Brokers.Channel {
   /** Sends the newest version. The simulated network has its own timeout. */
   @Override
   public CompletableFuture<ResponseMessage> send(RequestMessage request, Duration timeout) {
+    skippedWaitNanos = Math.max(0, timeout.toNanos() - SimulatedNetwork.TIMEOUT_NANOS);
     return send(request, request.apiKey().highestVersion());
   }
 
@@ -92,7 +99,8 @@ final class SimulatedChannel implements Brokers.Channel {
             cluster.rareStates().reach(Pipeline.LATE_REQUEST);
           }
           end.peer.requestArrived(api);
-          end.peer.wasSilentFor(now - lastArrivalNanos);
+          long skipped = connection.hasTimedOut() ? skippedWaitNanos : 0;
+          end.peer.wasSilentFor(now - lastArrivalNanos + skipped);
           lastArrivalNanos = now;
           end.server
               .handlers()

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 final class SimulatedNetwork {
 
-  private static final long TIMEOUT_NANOS = 1_500_000_000L;
+  static final long TIMEOUT_NANOS = 1_500_000_000L;
 
   private final EventLoop loop;
   private final Clock clock;
@@ -116,6 +116,7 @@ final class SimulatedNetwork {
     private long lastBack;
     private CompletableFuture<?> lastAnswer = CompletableFuture.completedFuture(null);
     private boolean broken;
+    private boolean timedOut;
     private boolean dead;
 
     /** What the serving side keeps of this connection: when its last answer left. */
@@ -160,11 +161,16 @@ final class SimulatedNetwork {
       loop.schedule(
           () -> {
             if (!answer.isDone()) {
+              timedOut = true;
               reset("no answer in time");
             }
           },
           TIMEOUT_NANOS);
       return answer;
+    }
+
+    boolean hasTimedOut() {
+      return timedOut;
     }
 
     /** Answers leave in the order of the requests, as the protocol demands. */
