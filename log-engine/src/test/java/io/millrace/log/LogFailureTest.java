@@ -338,6 +338,7 @@ final class LogFailureTest {
                   .toList(),
               fixture.clock);
       assertThat(both.logs()).singleElement().matches(log -> log.logEndOffset() == 2);
+      assertThat(new OffsetsCheckpoint(fixture.disk).read()).isEmpty();
       both.shutdown();
       fixture.run();
     }

@@ -551,6 +551,7 @@ final class LogCatalog {
     logs.remove(log.directory(), log);
     log.closeFiles();
     kept.putAside(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED);
+    checkpointer.write(checkpointer.gather(logs(), copies())); // or the log would count as lost
   }
 
   /**
