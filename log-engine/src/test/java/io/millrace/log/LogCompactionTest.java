@@ -9,10 +9,12 @@ import static io.millrace.log.CompactedLog.seal;
 import static io.millrace.log.CompactedLog.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.ControlRecords;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -307,6 +309,48 @@ final class LogCompactionTest {
 
     // then
     assertThat(offsets(fixture)).doesNotContain(2L);
+  }
+
+  @Test
+  void transactionWhoseMarkerWasRemoved_staysEnded_ifLaterSnapshotsAndCheckpointsAreLost()
+      throws IOException {
+    // given: a snapshot in which the transaction is open, and a marker in the segment after it
+    LogFixture fixture = CompactedLog.open();
+    put(fixture, "old", "v".repeat(600));
+    fixture.append(
+        new RecordBatchBuilder(1 << 20)
+            .producerState(7, (short) 0, 0)
+            .transactional(true)
+            .append(fixture.clock.wallMillis(), bytes("a"), bytes("1"))
+            .build());
+    put(fixture, "large", "v".repeat(600));
+    long afterMarker = fixture.log.logEndOffset() + 1;
+    fixture.append(
+        ControlRecords.endTransactionMarker(fixture.clock.wallMillis(), 7, (short) 0, false, 1));
+    seal(fixture);
+    clean(fixture);
+    fixture.clock.advanceMillis(6000);
+    clean(fixture);
+    assertThat(offsets(fixture)).doesNotContain(afterMarker - 1);
+
+    // when
+    fixture.disk.kill();
+    String directory = LogFixture.ID.directoryName();
+    for (String name : fixture.disk.list(directory)) {
+      if (SegmentFiles.offsetOf(name, SegmentFiles.PRODUCERS) >= afterMarker) {
+        fixture.disk.delete(directory + "/" + name);
+      }
+    }
+    for (String name : fixture.disk.list("")) {
+      if (name.startsWith(LogDirectory.CHECKPOINT_FILE)) {
+        fixture.disk.delete(name);
+      }
+    }
+    fixture.reopen();
+    fixture.log.setHighWatermark(fixture.log.logEndOffset());
+
+    // then
+    assertThat(fixture.log.lastStableOffset()).isEqualTo(fixture.log.logEndOffset());
   }
 
   @Test

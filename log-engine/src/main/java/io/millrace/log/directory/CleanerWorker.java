@@ -293,6 +293,7 @@ final class CleanerWorker {
         run,
         () -> {
           run.input.log().storeRemovedTombstones(run.compaction);
+          swap.deleteSnapshotsBefore(run.compaction.removedTombstonesEnd());
           swap.writeIntention(run.input.log().storage(), run.input.log().directory());
         },
         () -> install(run, swap));

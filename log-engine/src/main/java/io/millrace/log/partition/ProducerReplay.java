@@ -159,8 +159,8 @@ final class ProducerReplay {
     }
 
     /**
-     * Compaction has removed markers of transactions that an old snapshot calls open. All that
-     * began in the compacted part are decided, and no aborted record is left there.
+     * Compaction by 1.1.0 has removed markers of transactions that an old snapshot calls open. All
+     * that began in the compacted part are decided, and no aborted record is left there.
      */
     void leaveCleaned() {
       if (inCleaned) {

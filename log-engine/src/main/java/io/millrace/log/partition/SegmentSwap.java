@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.segment.Segment;
@@ -72,6 +73,25 @@ public final class SegmentSwap {
     return new HashSet<>(state.segments.snapshot()).containsAll(sources);
   }
 
+  /**
+   * Deletes the producer snapshots from before a removed marker. They may call its transaction
+   * open, and a replay would find nothing that ends the transaction. Durable with the intention.
+   * Cleaner loop.
+   */
+  @Internal
+  public void deleteSnapshotsBefore(long removedEnd) throws IOException {
+    for (long offset : state.producerSnapshots()) {
+      if (offset < removedEnd) {
+        deleteSnapshot(offset);
+      }
+    }
+  }
+
+  private void deleteSnapshot(long offset) throws IOException {
+    state.storage.delete(
+        AtomicFile.join(state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS)));
+  }
+
   /** Writes the intention; on disk when it returns. Cleaner loop. */
   public void writeIntention(LogStorage storage, String directory) throws IOException {
     byte[] end = ByteBuffer.allocate(Long.BYTES).putLong(0, cleaned.nextOffset()).array();
@@ -122,9 +142,7 @@ public final class SegmentSwap {
     step = Step.RETIRED;
     for (Segment source : sources.subList(1, sources.size())) {
       source.markDeleted();
-      state.storage.delete(
-          AtomicFile.join(
-              state.directory(), SegmentFiles.name(source.baseOffset(), SegmentFiles.PRODUCERS)));
+      deleteSnapshot(source.baseOffset());
     }
   }
 
