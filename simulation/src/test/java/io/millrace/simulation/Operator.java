@@ -96,9 +96,20 @@ final class Operator {
         List<String> causes = health.findings().stream().map(Finding::cause).toList();
         throw violated(
             "clusterRecovers",
-            "findings " + causes + ", purged logs " + purgedLogs() + ", topics " + life.topics());
+            "findings " + causes + ", purged logs " + purgedLogs() + ", unreadable " + unreadable());
       }
     }
+  }
+
+  /** The partitions that {@link #checkReplicas} waits for. */
+  private List<String> unreadable() {
+    List<String> partitions = new ArrayList<>();
+    for (TopicImage topic : life.topics()) {
+      topic.partitions().stream()
+          .filter(state -> read(topic, state) == null)
+          .forEach(state -> partitions.add(topic.name() + " " + state));
+    }
+    return partitions;
   }
 
   /** The findings of the metadata and of each broker's logs. Logs that are aside harm nobody. */

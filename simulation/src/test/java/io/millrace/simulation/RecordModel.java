@@ -112,6 +112,10 @@ final class RecordModel {
   private Set<Uuid> kept = Set.of();
   private boolean twoHistories;
   private final Set<Integer> withHarmedLogsAside = new HashSet<>();
+
+  /** The brokers with a log that was harmed in service, and may have been superseded since. */
+  private final Set<Integer> withHarmedLogs = new HashSet<>();
+
   private boolean hasFoundDisplaced;
   private long acknowledged;
   private Consumer<Uuid> onExcuse = topicId -> {};
@@ -216,6 +220,7 @@ final class RecordModel {
           if (topics.test(place.topicId())) {
             partition.harmed.add(broker);
             partition.doubt(broker);
+            withHarmedLogs.add(broker);
             if (partition.hasLostEveryCopy()) {
               // Without metadata, nothing shows that an older replica is incomplete.
               excuse(place, true, !kept.contains(place.topicId()));
@@ -342,6 +347,8 @@ final class RecordModel {
     return partition.hasLostEveryCopy()
         || partition.mayLackRecords
         || partition.mayBeBeyondRepair()
+        || (unreadSuperseded.contains(place.topicId())
+            && withHarmedLogs.containsAll(partition.electable))
         || (!partition.wasChecked
             && !Collections.disjoint(withHarmedLogsAside, partition.electable));
   }
