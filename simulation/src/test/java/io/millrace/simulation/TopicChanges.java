@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.metadata.image.TopicImage;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -207,7 +209,13 @@ final class TopicChanges {
         cluster.reach("undelete replaces a topic");
       }
       cluster.note("undelete " + topic.topic() + " " + id);
-      cluster.ask(new UndeleteTopic(id, KeptTopics.graceOfReplaced(broker.node.clock())));
+      GracePeriod grace = KeptTopics.graceOfReplaced(broker.node.clock());
+      DeletedTopicImage deleted = life.image().topics().deleted().get(id);
+      if (deleted == null || !UndeleteTopic.mayLackRecords(deleted, life.image())) {
+        cluster.ask(new UndeleteTopic(id, grace));
+      } else if (life.machines.stream().allMatch(Machine::isServing)) { // as the manual advises
+        Optional.ofNullable(survey(id).adoption(topic.topic(), grace)).ifPresent(cluster::ask);
+      }
     } else if (life.ordinaryTopics().size() <= MAX_TOPICS) {
       undeleteUnderNewName(topic);
     }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Makes a topic with any name from logs that the brokers have set aside. The sender has heard from
  * every broker, and none has such a log open. Can be repeated.
  *
- * <p>A deleted topic keeps its replicas and configs. For any other, each partition continues with
- * its newest log, and nothing expires.
+ * <p>A deleted topic keeps its replicas and configs, and the logs matter only for its incomplete
+ * partitions. Under its own name, it may therefore be sent without every broker's answer. For any
+ * other topic, each partition continues with its newest log, and nothing expires.
  *
  * @param logs by partition and broker; an offset below 0 stands for an unreadable log, which may be
  *     the newest
@@ -54,13 +55,14 @@ public record AdoptTopic(
           ? UndeleteTopic.answer(Result.OK)
           : refuse("has just been brought back under another name");
     }
-    if (image.links().mirrors().containsKey(id)) {
+    DeletedTopicImage deleted = image.topics().deleted().get(id);
+    boolean keepsItsName = deleted != null && deleted.topic().name().equals(name);
+    if (!keepsItsName && image.links().mirrors().containsKey(id)) {
       return refuse("belongs to a link, so it cannot get another name");
     }
     UndeleteTopic undelete = new UndeleteTopic(id, replace);
-    DeletedTopicImage deleted = image.topics().deleted().get(id);
     if (deleted != null) {
-      return undelete.bringBack(deleted, name, image, context);
+      return undelete.bringBack(deleted, name, logs, image, context);
     }
     if (image.topics().isPurged(id) || logs.isEmpty()) {
       return refuse("was purged");
@@ -71,7 +73,7 @@ public record AdoptTopic(
           "has " + count + " partitions; the limit is " + context.topics().maxPartitionsPerTopic());
     }
     int recoveryEpoch = new RecoveryNotes(context.store().get()).epoch();
-    return undelete.bringBack(asDeleted(count, recoveryEpoch, image), name, image, context);
+    return undelete.bringBack(asDeleted(count, recoveryEpoch, image), name, logs, image, context);
   }
 
   /**
@@ -91,7 +93,7 @@ public record AdoptTopic(
       LogEnd newest = Collections.max(ends.values());
       List<Integer> replicas = new ArrayList<>(ends.keySet());
       Collections.rotate(replicas, -index); // spreads the preferred leaders
-      List<Integer> isr = replicas.stream().filter(each -> newest.equals(ends.get(each))).toList();
+      List<Integer> isr = UndeleteTopic.withNewestLog(replicas, ends);
       int epoch = Math.max(recoveryEpoch, newest.epoch());
       var state = new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0);
       boolean mayLackRecords =

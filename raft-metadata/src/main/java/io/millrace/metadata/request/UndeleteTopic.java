@@ -1,5 +1,6 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeletedTopicImage;
@@ -7,6 +8,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.placement.LeaderElector;
 import io.millrace.metadata.placement.Partitions;
+import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
@@ -16,6 +18,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +55,28 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
               : Result.of(
                   ErrorCode.INVALID_REQUEST, "the grace period of topic " + id + " is over"));
     }
-    return bringBack(deleted, deleted.topic().name(), image, context);
+    return bringBack(deleted, deleted.topic().name(), Map.of(), image, context);
   }
 
+  /**
+   * Whether some partition has no replica that must have all its records. Only the logs then tell
+   * which replica has the most, so send an {@link AdoptTopic}.
+   */
+  @Internal
+  public static boolean mayLackRecords(DeletedTopicImage deleted, MetadataImage image) {
+    return deleted.topic().partitions().stream()
+        .anyMatch(state -> isIncomplete(state, broker -> hasItsData(broker, deleted, image)));
+  }
+
+  /**
+   * @param logs by partition and broker, as far as they are known
+   */
   ControlDecision<Response> bringBack(
-      DeletedTopicImage deleted, String name, MetadataImage image, DecisionContext context) {
+      DeletedTopicImage deleted,
+      String name,
+      Map<Integer, Map<Integer, LogEnd>> logs,
+      MetadataImage image,
+      DecisionContext context) {
     Result allowed = check(name, image, context);
     if (!allowed.isOk()) {
       return answer(allowed);
@@ -79,15 +99,30 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
     for (PartitionImage state : deleted.topic().partitions()) {
       IntPredicate active = Partitions.serving(image, deleted.topic(), state);
       PartitionImage next = resume(state, intact, active);
-      if (state.lost()
-          || Stream.concat(state.isr().stream(), state.eligible().stream())
-              .noneMatch(intact::test)) {
+      if (isIncomplete(state, intact)) {
         incomplete.add(state.partition());
-        next = allowsUncleanElection(deleted, image) ? next : next.asLost(next.isr());
+        List<Integer> best =
+            withNewestLog(next.replicas(), logs.getOrDefault(state.partition(), Map.of()));
+        next = next.asLost(best.isEmpty() ? next.isr() : best);
+        if (allowsUncleanElection(deleted, image)) {
+          next = LeaderElector.elect(next, active, false);
+        }
       }
       changes.add(MetadataChange.put(new PartitionRecord(id, next)));
     }
     return new ControlDecision<>(changes, new Response(Result.OK, incomplete));
+  }
+
+  private static boolean isIncomplete(PartitionImage state, IntPredicate intact) {
+    return state.lost()
+        || Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test);
+  }
+
+  /** The replicas whose logs end last; empty if no replica has a log. */
+  static List<Integer> withNewestLog(List<Integer> replicas, Map<Integer, LogEnd> ends) {
+    List<Integer> holders = replicas.stream().filter(ends::containsKey).toList();
+    LogEnd newest = holders.stream().map(ends::get).max(LogEnd::compareTo).orElse(LogEnd.EMPTY);
+    return holders.stream().filter(broker -> newest.equals(ends.get(broker))).toList();
   }
 
   private Result check(String name, MetadataImage image, DecisionContext context) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.kv.AppliedLog;
@@ -102,6 +103,37 @@ class UndeleteTopicTest {
 
     assertThat(run(new UndeleteTopic(id, null)).incomplete()).containsExactly(0);
     assertThat(Objects.requireNonNull(image.topics().partition(id, 0)).hasLeader()).isFalse();
+  }
+
+  @Test
+  void incompletePartition_prefersTheNewestLog() {
+    PartitionImage state = undeleteRestoredLogs(Map.of());
+
+    assertThat(state.lost()).isTrue();
+    assertThat(state.isr()).containsExactly(2);
+  }
+
+  @Test
+  void incompletePartitionThatAllowsUncleanElections_continuesWithTheNewestLog() {
+    PartitionImage state = undeleteRestoredLogs(Map.of("unclean.leader.election.enable", "true"));
+
+    assertThat(state.leader()).isEqualTo(2);
+    assertThat(state.isr()).containsExactly(2);
+  }
+
+  /** Broker 2 has the newest log, broker 3 has none, and broker 4 is no replica. */
+  private PartitionImage undeleteRestoredLogs(Map<String, String> configs) {
+    Uuid id = createAndDelete(configs);
+    List.of(1, 2).forEach(broker -> run(new ReportRestore(broker)));
+    DeletedTopicImage deleted = Objects.requireNonNull(image.topics().deleted().get(id));
+    assertThat(UndeleteTopic.mayLackRecords(deleted, image)).isFalse();
+    replaceDisk(3);
+    assertThat(UndeleteTopic.mayLackRecords(deleted, image)).isTrue();
+
+    var ends = Map.of(1, new LogEnd(0, 5), 2, new LogEnd(0, 9), 4, new LogEnd(0, 20));
+    assertThat(run(new AdoptTopic(id, "orders", Map.of(0, ends), false, null)).incomplete())
+        .containsExactly(0);
+    return Objects.requireNonNull(image.topics().partition(id, 0));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogManager;
 import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.metadata.request.ControllerRequest;
@@ -113,14 +114,16 @@ public final class DeletedTopicHandlers {
       return refused(refusal);
     }
     GracePeriod replace = request.replace() ? graceOfReplaced(clock) : null;
-    boolean isRepeated = id.equals(metadata.image().topics().idsByName().get(name));
-    if (isRepeated || (name.equals(request.topic()) && findDeleted(name, id) != null)) {
+    MetadataImage image = metadata.image();
+    boolean isRepeated = id.equals(image.topics().idsByName().get(name));
+    DeletedTopicImage sameName = name.equals(request.topic()) ? findDeleted(name, id) : null;
+    if (isRepeated || (sameName != null && !UndeleteTopic.mayLackRecords(sameName, image))) {
       return send(context, new UndeleteTopic(id, replace), request);
     }
     return KeptLogSurvey.take(brokers, ownLogs, id, SURVEY_TIMEOUT)
         .thenCompose(
             survey -> {
-              Result problem = problem(survey, request, name);
+              Result problem = sameName == null ? problem(survey, request, name) : null;
               return problem != null
                   ? refused(problem)
                   : send(
