@@ -80,6 +80,9 @@ final class RecordModel {
     /** Whether the topic was deleted at any time since all replicas were last read. */
     boolean wasDeleted;
 
+    /** Whether an undelete has marked it as lost since all replicas were last read. */
+    boolean wasUndeletedAsLost;
+
     boolean wasChecked;
 
     boolean hasLostEveryCopy() {
@@ -180,6 +183,7 @@ final class RecordModel {
         partition.electable = new TreeSet<>(state.isr());
         partition.electable.addAll(state.eligible());
         partition.holders.addAll(state.replicas());
+        partition.wasUndeletedAsLost |= state.lost() && !before.contains(topic.id());
         partition.wasDeleted |= image.topics().topic(topic.id()) == null;
       }
     }
@@ -302,6 +306,8 @@ final class RecordModel {
           .allMatch(id -> partition.harmed.contains(id) || late.contains(id))) {
         // An older log can pass for the newest, but no log at all cannot.
         excuse(place, partition.hasLostEveryCopy(), hasAnyLog.test(place));
+      } else if (partition.mayLackRecords && partition.wasUndeletedAsLost) {
+        acceptLoss(place); // only the lost metadata knew that its empty logs are incomplete
       }
     }
   }
@@ -403,6 +409,7 @@ final class RecordModel {
     partition.harmed.clear();
     partition.withoutId.clear();
     partition.wasDeleted = false;
+    partition.wasUndeletedAsLost = false;
     partition.isInDoubt = false;
     partition.mayLackRecords = false;
     partition.wasChecked = true;
