@@ -6,7 +6,6 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
-import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -72,15 +71,11 @@ public record AdoptTopic(
       return refuse(
           "has " + count + " partitions; the limit is " + context.topics().maxPartitionsPerTopic());
     }
-    int recoveryEpoch = new RecoveryNotes(context.store().get()).epoch();
-    return undelete.bringBack(asDeleted(count, recoveryEpoch, image), name, logs, image, context);
+    int firstEpoch = NewPartitions.firstEpochOfOldTopic(context);
+    return undelete.bringBack(asDeleted(count, firstEpoch, image), name, logs, image, context);
   }
 
-  /**
-   * @param recoveryEpoch exceeds the leader epochs of a lost quorum. Queues and clients may
-   *     remember epochs in which nothing was written, and would reject a leader with a lower one
-   */
-  private DeletedTopicImage asDeleted(int count, int recoveryEpoch, MetadataImage image) {
+  private DeletedTopicImage asDeleted(int count, int firstEpoch, MetadataImage image) {
     Map<Integer, LogEnd> empty = new TreeMap<>();
     new TreeMap<>(logs)
         .lastEntry()
@@ -94,7 +89,7 @@ public record AdoptTopic(
       List<Integer> replicas = new ArrayList<>(ends.keySet());
       Collections.rotate(replicas, -index); // spreads the preferred leaders
       List<Integer> isr = UndeleteTopic.withNewestLog(replicas, ends);
-      int epoch = Math.max(recoveryEpoch, newest.epoch());
+      int epoch = Math.max(firstEpoch, newest.epoch());
       var state = new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0);
       boolean mayLackRecords =
           ends.values().stream().anyMatch(end -> end.offset() < 0)

@@ -62,13 +62,14 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, boolea
     List<TopicResult> answers = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     NewPartitions newPartitions = new NewPartitions(image, context);
+    int epoch = NewPartitions.firstEpochOfOldTopic(context);
     for (Growth growth : topics) {
       try {
         if (!seen.add(growth.topic())) {
           throw new RejectedException(
               ErrorCode.INVALID_REQUEST, "topic " + growth.topic() + " is named twice");
         }
-        List<PartitionRecord> added = growth(image, growth, newPartitions);
+        List<PartitionRecord> added = growth(image, growth, newPartitions, epoch);
         if (!byLink) { // otherwise the records of the source's new partitions would not be copied
           context.configs().policy().checkGrowth(growth.count());
         }
@@ -100,7 +101,8 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, boolea
   }
 
   private List<PartitionRecord> growth(
-      MetadataImage image, Growth growth, NewPartitions newPartitions) throws RejectedException {
+      MetadataImage image, Growth growth, NewPartitions newPartitions, int epoch)
+      throws RejectedException {
     TopicImage topic = image.topics().topic(growth.topic());
     if (topic == null) {
       throw new RejectedException(
@@ -150,7 +152,7 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, boolea
                 + " replicas, the others have "
                 + factor);
       }
-      records.add(new PartitionRecord(topic.id(), newPartitions.create(index, replicas)));
+      records.add(new PartitionRecord(topic.id(), newPartitions.create(index, replicas, epoch)));
     }
     return records;
   }

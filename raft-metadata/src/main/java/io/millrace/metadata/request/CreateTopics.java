@@ -255,7 +255,8 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly, long req
     mine.add(MetadataChange.put(new TopicRecord(id, topic.name())));
     for (int i = 0; i < assignment.size(); i++) {
       mine.add(
-          MetadataChange.put(new PartitionRecord(id, newPartitions.create(i, assignment.get(i)))));
+          MetadataChange.put(
+              new PartitionRecord(id, newPartitions.create(i, assignment.get(i), 0))));
     }
     ConfigResource resource = ConfigResource.topic(topic.name());
     topic

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -112,8 +113,17 @@ final class NewPartitions {
         + (closed.isEmpty() ? "" : "; cordoned or drained: " + closed);
   }
 
+  /**
+   * The lowest leader epoch for a new partition under an old topic id. A lost quorum may have had
+   * that partition, and queues and clients would reject a leader with a lower epoch than they know.
+   */
+  static int firstEpochOfOldTopic(DecisionContext context) {
+    return new RecoveryNotes(context.store().get()).epoch();
+  }
+
   /** A new partition: its active replicas are in sync, and the first of them leads. */
-  PartitionImage create(int index, List<Integer> replicas) throws RejectedException {
+  PartitionImage create(int index, List<Integer> replicas, int leaderEpoch)
+      throws RejectedException {
     if (replicas.isEmpty() || new HashSet<>(replicas).size() != replicas.size()) {
       throw new RejectedException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT, "partition " + index + " has replicas " + replicas);
@@ -149,6 +159,6 @@ final class NewPartitions {
               + replicas
               + ", none of which is alive with a working disk");
     }
-    return new PartitionImage(index, replicas, isr, isr.get(0), 0, 0);
+    return new PartitionImage(index, replicas, isr, isr.get(0), leaderEpoch, 0);
   }
 }

@@ -80,7 +80,8 @@ public record RestoreTopic(
             .decide(grace == null ? image : withoutTopics(image), context, TopicPolicy.NONE);
     Result result = creation.response().topics().get(0).result();
     List<MetadataChange> changes = new ArrayList<>();
-    creation.changes().forEach(change -> changes.add(restored(change)));
+    int firstEpoch = NewPartitions.firstEpochOfOldTopic(context);
+    creation.changes().forEach(change -> changes.add(restored(change, firstEpoch)));
     if (result.isOk() && grace != null) {
       turnIntoDeleted(changes, grace, image);
     }
@@ -122,27 +123,22 @@ public record RestoreTopic(
     creation.add(period.keep(new TopicImage(id, topic.name(), partitions), topic.configs(), image));
   }
 
-  private MetadataChange restored(MetadataChange change) {
+  private MetadataChange restored(MetadataChange change, int firstEpoch) {
     if (change.record() instanceof TopicRecord) {
       return MetadataChange.put(new TopicRecord(id, topic.name()));
     }
     if (change.record() instanceof PartitionRecord created) {
-      return MetadataChange.put(new PartitionRecord(id, restored(created.state())));
+      return MetadataChange.put(new PartitionRecord(id, restored(created.state(), firstEpoch)));
     }
     return change;
   }
 
-  private PartitionImage restored(PartitionImage empty) {
+  private PartitionImage restored(PartitionImage empty, int firstEpoch) {
     Uploaded uploaded = uploads.get(empty.partition());
-    return uploaded == null
-        ? empty
-        : new PartitionImage(
-                empty.partition(),
-                empty.replicas(),
-                empty.isr(),
-                empty.leader(),
-                uploaded.leaderEpoch() + 1,
-                0)
-            .withRemote(uploaded.log());
+    int epoch = uploaded == null ? firstEpoch : Math.max(firstEpoch, uploaded.leaderEpoch() + 1);
+    var state =
+        new PartitionImage(
+            empty.partition(), empty.replicas(), empty.isr(), empty.leader(), epoch, 0);
+    return uploaded == null ? state : state.withRemote(uploaded.log());
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.record.ImageReplay;
@@ -39,9 +40,7 @@ final class Images {
         () -> {
           throw new AssertionError("this decision does not need the quorum");
         },
-        () -> {
-          throw new AssertionError("this decision does not need the store");
-        },
+        () -> new AppliedLog(1).view(),
         () -> NOW_MS);
   }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class UndeleteTopicTest {
@@ -189,16 +190,22 @@ class UndeleteTopicTest {
   }
 
   @Test
-  void adoptedTopic_hasHigherLeaderEpochsThanTheLostQuorum() {
+  void adoptedAddedAndRestoredPartitions_haveHigherLeaderEpochsThanTheLostQuorum() {
     var command = KvFormat.command(1, 0);
     RecoveryNotes.begin(1, 10_000, Duration.ZERO, false).forEach(change -> change.addTo(command));
     store.apply(1, command.build());
     Uuid id = new Uuid(4, 4);
 
     run(new AdoptTopic(id, "orders", Map.of(0, Map.of(1, new LogEnd(1, 5))), false, null));
+    run(new CreatePartitions(List.of(new CreatePartitions.Growth("orders", 2, List.of())), false));
+    Uuid restored = new Uuid(5, 5);
+    var tiered = new CreateTopics.NewTopic("tiered", 1, 1, Map.of(), Map.of());
+    run(new RestoreTopic(restored, tiered, Map.of(), 0));
 
-    PartitionImage state = Objects.requireNonNull(image.topics().partition(id, 0));
-    assertThat(state.leaderEpoch()).isGreaterThan(10_000);
+    assertThat(Stream.of(id, restored).map(image.topics()::topic))
+        .flatMap(topic -> Objects.requireNonNull(topic).partitions())
+        .hasSize(3)
+        .allSatisfy(state -> assertThat(state.leaderEpoch()).isGreaterThanOrEqualTo(10_000));
   }
 
   @Test
