@@ -116,8 +116,11 @@ final class RecordModel {
   private boolean twoHistories;
   private final Set<Integer> withHarmedLogsAside = new HashSet<>();
 
-  /** The brokers with a log that was harmed in service, and may have been superseded since. */
-  private final Set<Integer> withHarmedLogs = new HashSet<>();
+  /**
+   * The brokers whose files a fault has changed. They may have set aside a log that is damaged, or
+   * that a stale checkpoint calls damaged.
+   */
+  private final Set<Integer> everHarmed = new HashSet<>();
 
   private boolean hasFoundDisplaced;
   private long acknowledged;
@@ -219,12 +222,12 @@ final class RecordModel {
 
   /** A broker's logs of some topics may lack records, in a way that the cluster can notice. */
   void harmed(int broker, Predicate<Uuid> topics) {
+    everHarmed.add(broker);
     partitions.forEach(
         (place, partition) -> {
           if (topics.test(place.topicId())) {
             partition.harmed.add(broker);
             partition.doubt(broker);
-            withHarmedLogs.add(broker);
             if (partition.hasLostEveryCopy()) {
               // Without metadata, nothing shows that an older replica is incomplete.
               excuse(place, true, !kept.contains(place.topicId()));
@@ -354,7 +357,7 @@ final class RecordModel {
         || partition.mayLackRecords
         || partition.mayBeBeyondRepair()
         || (unreadSuperseded.contains(place.topicId())
-            && withHarmedLogs.containsAll(partition.electable))
+            && everHarmed.containsAll(partition.electable))
         || (!partition.wasChecked
             && !Collections.disjoint(withHarmedLogsAside, partition.electable));
   }
