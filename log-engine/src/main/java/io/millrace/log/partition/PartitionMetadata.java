@@ -30,7 +30,8 @@ public final class PartitionMetadata {
   private static final String VERSION_LINE = "version: 0";
   private static final String ID_PREFIX = "topic_id: ";
 
-  private static final Pattern CHECKSUM_LINE = Pattern.compile("crc32c: [0-9a-f]{8}");
+  /** A power cut can leave only the first digits. */
+  private static final Pattern CHECKSUM_LINE = Pattern.compile("crc32c: [0-9a-f]{1,8}");
 
   private PartitionMetadata() {}
 
@@ -46,13 +47,13 @@ public final class PartitionMetadata {
     return "crc32c: " + HexFormat.of().toHexDigits((int) crc.getValue());
   }
 
-  /** Adds the checksum to a file that lacks it. A power cut can only undo that, so no flush. */
+  /** Completes a file that lacks the checksum. A power cut can only undo that, so no flush. */
   @Internal
   public static void addChecksum(LogStorage storage, TopicPartitionId id) {
     byte[] whole = encode(id.topicId());
     int start = whole.length - checksumOf("").length() - 1;
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), false)) {
-      if (file.size() == start) {
+      if (file.size() >= start && file.size() < whole.length) {
         file.write(ByteBuffer.wrap(whole, start, whole.length - start), start);
       }
     } catch (IOException e) { // a full disk must not keep the log from opening
@@ -126,7 +127,7 @@ public final class PartitionMetadata {
     }
     if (lines.length > 2
         && CHECKSUM_LINE.matcher(lines[2]).matches()
-        && !lines[2].equals(checksumOf(lines[1]))) {
+        && !checksumOf(lines[1]).startsWith(lines[2])) {
       return null;
     }
     try {
