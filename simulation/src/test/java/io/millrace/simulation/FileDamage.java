@@ -28,6 +28,7 @@ final class FileDamage {
   private static final String ID_FILE = "partition.metadata";
   private static final String NOTE_FILE = "set-aside";
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: (\\S+)");
+  private static final Pattern CHECKSUM = Pattern.compile("crc32c: \\w{4}");
 
   private final SimulatedCluster cluster;
   private final RecordModel model;
@@ -155,6 +156,9 @@ final class FileDamage {
 
   private void noteIdOf(String log, @Nullable Uuid topic, byte[] file) {
     idFiles.put(log, file);
+    if (!CHECKSUM.matcher(new String(file, StandardCharsets.UTF_8)).find()) {
+      noteLossIn(log, topic); // a power cut has torn the new file, so another id may look valid
+    }
     if (!isClosed(log)) { // the name of a closed log has the id too
       topicsWithoutId.add(Objects.requireNonNull(topic));
     }

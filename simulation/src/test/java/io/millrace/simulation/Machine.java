@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.server.history.MarkFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,16 +135,23 @@ final class Machine implements SimulatedNode.Startup {
     }
   }
 
-  /** Puts back the files from before the fault, unless the broker has registered since. */
-  void undoHarm() {
+  /**
+   * For a broker that the cluster does not admit. Puts back the files from before the fault, or
+   * else acts as {@code broker remove --force}.
+   */
+  void rejoin() {
     if (harm != null) {
-      Copy undo = harm.undo;
-      harm = null;
       crash();
       cluster.reach("newest files put back");
-      restore(undo);
-      startIfDown();
+      restore(harm.undo);
+      harm = null;
+    } else if (node.metadata().isRefused()) {
+      crash();
+      cluster.reach("broker removed by force");
+      cluster.ask(new UnregisterBroker(node.id));
+      cluster.time().runFor(TimeUnit.MILLISECONDS.toNanos(250));
     }
+    startIfDown();
   }
 
   Copy copy() {

@@ -180,8 +180,8 @@ final class Operator {
           .filter(
               one ->
                   one.run().stage() == BrokerRun.Stage.RESTORED || one.node.metadata().isRefused())
-          .forEach(Machine::undoHarm);
-    } else if (damages.stream().noneMatch(FileDamage::repairTopicIds)) {
+          .forEach(Machine::rejoin);
+    } else if (!repairTopicIds()) {
       if (health.has(Check.LAST_COPY_UNREADABLE)) {
         acceptLosses(state -> !state.hasLeader());
       }
@@ -198,6 +198,15 @@ final class Operator {
         }
       }
     }
+  }
+
+  /** Returns false if all ids are in place. */
+  private boolean repairTopicIds() {
+    boolean any = false;
+    for (FileDamage damage : damages) {
+      any |= damage.repairTopicIds();
+    }
+    return any;
   }
 
   /** What is left of purged topics. */
