@@ -80,6 +80,12 @@ final class RecordModel {
     /** Whether the topic was deleted at any time since all replicas were last read. */
     boolean wasDeleted;
 
+    /**
+     * The keys whose offsets a second history has used since all replicas were last read. A
+     * recovery may still choose the first history for the topic.
+     */
+    final Set<String> overwritten = new HashSet<>();
+
     /** Whether an undelete has marked it as lost since all replicas were last read. */
     boolean wasUndeletedAsLost;
 
@@ -150,6 +156,12 @@ final class RecordModel {
   void askedToPurge(Uuid topicId) {
     askedToPurge.add(topicId);
     onExcuse.accept(topicId);
+    partitions.forEach(
+        (place, partition) -> {
+          if (place.topicId().equals(topicId)) {
+            displaced.keySet().removeAll(partition.overwritten);
+          }
+        });
     if (unreadSuperseded.contains(topicId)) {
       displaced.clear(); // the model cannot tell which records a superseded log has
     }
@@ -411,6 +423,7 @@ final class RecordModel {
     Partition partition = partition(place);
     partition.harmed.clear();
     partition.withoutId.clear();
+    partition.overwritten.clear();
     partition.wasDeleted = false;
     partition.wasUndeletedAsLost = false;
     partition.isInDoubt = false;
@@ -476,6 +489,7 @@ final class RecordModel {
             place + " has " + item + " at offset " + offset + ", and had " + known.item);
       }
       displace(place, known);
+      partition(place).overwritten.add(known.item.key);
     }
     Entry entry = new Entry(item);
     entries.put(offset, entry);
