@@ -207,7 +207,7 @@ final class Disasters {
         late,
         place ->
             life.machines.stream()
-                .anyMatch(one -> !wiped.contains(one.node.id) && one.run().hadLogAtEnd(place)));
+                .anyMatch(one -> !wiped.contains(one.node.id) && one.hasLog(place)));
     Map<String, Uuid> owners =
         certainOwners(imageOf(backup), adopt, late.isEmpty() && wiped.isEmpty());
     wiped.forEach(id -> wipe(life.machine(id)));

@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.UnregisterBroker;
+import io.millrace.simulation.Invariants.Place;
 import io.millrace.server.history.MarkFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,14 @@ final class Machine implements SimulatedNode.Startup {
       return logs.files().values().stream()
           .filter(Objects::nonNull)
           .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(withLength));
+    }
+
+    /** Whether a log of the partition has its usual name. */
+    boolean hasLog(Place place) {
+      return logs.files().entrySet().stream()
+          .filter(file -> file.getKey().endsWith("-" + place.partition() + "/partition.metadata"))
+          .map(file -> new String(Objects.requireNonNull(file.getValue()), StandardCharsets.UTF_8))
+          .anyMatch(text -> text.contains(place.topicId().toString()));
     }
   }
 
@@ -88,6 +97,11 @@ final class Machine implements SimulatedNode.Startup {
 
   boolean isServing() {
     return node.isRunning() && run().stage() == BrokerRun.Stage.SERVING && !run().hasDiverged();
+  }
+
+  /** Whether the stopped broker has a log of the partition. A power cut can undo an erasure. */
+  boolean hasLog(Place place) {
+    return run().hadLogAtEnd(place) || copy().hasLog(place);
   }
 
   void startIfDown() {
