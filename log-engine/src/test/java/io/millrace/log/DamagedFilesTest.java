@@ -632,6 +632,29 @@ class DamagedFilesTest {
   }
 
   @Test
+  void staleEpochs_areRebuilt_ifOnlyOneBatchOfTheNewEpochIsBelowTheRecoveryPoint()
+      throws IOException {
+    LogFixture fixture = new LogFixture();
+    fixture.append("a");
+    fixture.stopAndReopen();
+    String directory = LogFixture.ID.directoryName();
+    String file = "leader-epoch-checkpoint";
+    byte[] stale = AtomicFile.read(fixture.disk, directory + "/" + file);
+    int next = LogFixture.EPOCH + 1;
+    fixture.log.appendAsLeader(Batches.of(fixture.clock.wallMillis(), "b"), next);
+    fixture.stopAndReopen();
+    fixture.log.appendAsLeader(Batches.of(fixture.clock.wallMillis(), "c"), next);
+    fixture.run();
+
+    fixture.disk.kill();
+    AtomicFile.write(fixture.disk, directory, file, stale);
+    fixture.reopen();
+
+    assertThat(fixture.log.endOffsetForEpoch(LogFixture.EPOCH).endOffset()).isEqualTo(1);
+    assertThat(fixture.values()).containsExactly("a", "b", "c");
+  }
+
+  @Test
   void markerOfAnEarlierStop_doesNotCancelTheJournal() throws IOException {
     History history = new History(Ending.POWER_CUT);
     history.put(MARKER, new byte[0]);

@@ -278,10 +278,11 @@ public final class LogRecovery {
 
   /**
    * Whether the file of the epochs is older than the flushed batches. It takes two batches to show
-   * that, because the epoch of one may be damaged.
+   * that, because the epoch of one may be damaged. The second can be the first unflushed batch.
    */
   private boolean lacksNewerEpochs(long logStart, long logEnd) {
     long end = Math.min(logEnd, checkpoint.recoveryPoint());
+    int unflushedEpoch = end < logEnd ? epochs.epochAt(end) : -1;
     int batches = 0;
     try {
       for (int i = segments.size() - 1; i >= 0 && batches < 2; i--) {
@@ -290,7 +291,7 @@ public final class LogRecovery {
           if (batch == null || batch.leaderEpoch() <= epochs.epochAt(end - 1)) {
             return false;
           }
-          batches++;
+          batches = batch.leaderEpoch() == unflushedEpoch ? 2 : batches + 1;
           end = Math.min(batch.minOffset(), end - 1);
         }
       }
