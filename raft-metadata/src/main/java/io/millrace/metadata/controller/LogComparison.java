@@ -8,7 +8,6 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.record.MetadataChange;
-import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.metadata.request.ControlDecision;
 import io.millrace.metadata.request.ControllerEvent;
@@ -144,10 +143,7 @@ final class LogComparison {
     for (ReportLogs report : reports.values()) {
       BrokerImage old = image.cluster().broker(report.brokerId());
       if (old != null && !old.directory().equals(report.directory())) {
-        changes.add(
-            MetadataChange.put(
-                new BrokerRecord(
-                    old.id(), old.incarnation(), report.directory(), old.rack(), old.endpoints())));
+        changes.add(report.withItsDirectory(old));
       }
     }
     return changes;

@@ -4,13 +4,18 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What the logs of a broker that has missed the comparison mean for the partitions that have had no
@@ -34,6 +39,10 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
           chosen.set(index, end);
         } else if (isAwaitedInVain(topic.id(), state, before.get(index))) {
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), notAwaited(state))));
+        } else if (end != null && hasNewDisk() && isOnlyInSync(state) && !state.lost()) {
+          // The broker may still have been copying the log to its new disk.
+          changes.add(MetadataChange.put(new PartitionRecord(topic.id(), withBestCopy(state))));
+          chosen.set(index, end);
         } else if (end != null && end.offset() > 0 && mustContinueAlone(topic.id(), state)) {
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), alone(state))));
         }
@@ -42,7 +51,39 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
         changes.add(RecoveryNotes.choose(topic.id(), chosen));
       }
     }
+    if (hasNewDisk() && changes.stream().anyMatch(this::makesItTheBestCopy)) {
+      changes.addAll(acceptNewDisk(changes));
+    }
     return changes;
+  }
+
+  private boolean makesItTheBestCopy(MetadataChange change) {
+    return change.record() instanceof PartitionRecord next
+        && next.state().lost()
+        && isOnlyInSync(next.state())
+        && report.endOf(next.topicId(), next.state().partition()) != null;
+  }
+
+  /**
+   * Does what the registration would do for a new disk, but spares the partitions that are already
+   * decided. The registration would take their logs for empty, and prefer any other replica.
+   */
+  private List<MetadataChange> acceptNewDisk(List<MetadataChange> decided) {
+    BrokerImage old = Objects.requireNonNull(image.cluster().broker(report.brokerId()));
+    Set<RecordKey> spared = decided.stream().map(MetadataChange::key).collect(Collectors.toSet());
+    List<MetadataChange> changes = new ArrayList<>(Elections.withoutLostBroker(image, old.id()));
+    changes.removeIf(change -> spared.contains(change.key()));
+    changes.add(report.withItsDirectory(old));
+    return changes;
+  }
+
+  private boolean hasNewDisk() {
+    BrokerImage broker = image.cluster().broker(report.brokerId());
+    return broker != null && !broker.directory().equals(report.directory());
+  }
+
+  private boolean isOnlyInSync(PartitionImage state) {
+    return state.isr().equals(List.of(report.brokerId()));
   }
 
   /** Whether the partition is lost, and this broker has more of it than any other. */
@@ -93,9 +134,7 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
     if (end == null) {
       return !report.mayHide(topicId, state.partition());
     }
-    BrokerImage broker = image.cluster().broker(report.brokerId());
-    boolean hasNewDisk = broker != null && !broker.directory().equals(report.directory());
-    return end.compareTo(orEmpty(chosen)) < 0 || (hasNewDisk && end.equals(LogEnd.EMPTY));
+    return end.compareTo(orEmpty(chosen)) < 0 || (hasNewDisk() && end.equals(LogEnd.EMPTY));
   }
 
   private PartitionImage withBestCopy(PartitionImage state) {

@@ -1,12 +1,15 @@
 package io.millrace.metadata.request;
 
 import io.millrace.api.Internal;
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.LogSample;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -130,6 +133,13 @@ public record ReportLogs(
   /** Whether the broker's logs and the chosen ones may be from two histories of the metadata. */
   boolean mayBeOfAnotherHistory(RecoveryNotes notes) {
     return firstStart() != null && (hasDiverged() || notes.followsDivergence());
+  }
+
+  /** Replaces the directory of the broker's registration with the reported one. */
+  @Internal
+  public MetadataChange withItsDirectory(BrokerImage old) {
+    return MetadataChange.put(
+        new BrokerRecord(old.id(), old.incarnation(), directory, old.rack(), old.endpoints()));
   }
 
   private @Nullable FirstStart firstStart() {

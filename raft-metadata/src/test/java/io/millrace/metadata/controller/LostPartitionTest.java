@@ -95,6 +95,17 @@ class LostPartitionTest {
   }
 
   @Test
+  void lateBrokerWithALogOnANewerDisk_joins_andStaysTheBestCopy() {
+    cluster.topic("t", 1, 2).topic("u", 2, 3).newDisk(1).newDisk(2);
+    cluster.log(2, "t", OPEN, 5).log(3, "u", OPEN, 5).recover(false, Set.of(), 1, 3);
+    assertThat(cluster.topics()).isEqualTo("t [1, 2] waits for [2]; u [2, 3] led by 3");
+
+    assertThat(cluster.start(2)).isEmpty();
+
+    assertThat(cluster.topics()).isEqualTo("t [1, 2] lost, best [2]; u [2, 3] led by 3");
+  }
+
+  @Test
   void lateBrokerThatGaveItsReplicaAway_doesNotLead() {
     cluster.topic("t", 1).log(2, "t", OPEN, 5).recover(false, Set.of(), 2, 3);
     cluster.start(1);
