@@ -285,6 +285,14 @@ final class Disasters {
       return; // nobody could notice it
     }
 
+    if (!older.isEmpty()) {
+      // A limit in docs/reference/recovery.md: a broker with newer records but no newer metadata
+      // would follow the restored leaders.
+      life.machines.stream()
+          .map(one -> one.node.id)
+          .filter(id -> !witnesses.contains(id))
+          .forEach(older::add);
+    }
     older.retainAll(snapshot.disks.keySet());
     if (older.containsAll(witnesses)) {
       older.remove(witnesses.iterator().next());

@@ -268,7 +268,7 @@ final class Operator {
   }
 
   private static @Nullable Content read(PartitionLog log) {
-    Content content = new Content(new TreeMap<>(), new TreeSet<>());
+    Content content = new Content(new TreeMap<>(), new TreeSet<>(), log.lastStableOffset());
     for (long next = log.logStartOffset(); next < log.highWatermark(); ) {
       boolean isStable = next < log.lastStableOffset();
       if (!(log.readAtRandom(next, 1 << 20, isStable) instanceof LogRead.Data data)

@@ -35,9 +35,10 @@ final class RecordModel {
    *
    * @param items by offset, up to the high watermark
    * @param visible the keys whose values a reader of committed records ends up with
+   * @param stableEnd the last stable offset
    */
-  record Content(Map<Long, Item> items, Set<String> visible) {
-    static final Content NONE = new Content(Map.of(), Set.of());
+  record Content(Map<Long, Item> items, Set<String> visible, long stableEnd) {
+    static final Content NONE = new Content(Map.of(), Set.of(), 0);
   }
 
   private static final class Entry {
@@ -73,6 +74,9 @@ final class RecordModel {
 
     /** Since all replicas were last read, a fault has excused the loss of records. */
     boolean mayLackRecords;
+
+    /** A lost marker leaves its transaction open, unless a replica has compacted the records. */
+    boolean mayLackMarkers;
 
     /** The brokers on which a fault has damaged the topic id since all replicas were last read. */
     final Set<Integer> withoutId = new TreeSet<>();
@@ -356,6 +360,7 @@ final class RecordModel {
     }
     Partition partition = partition(place);
     partition.mayLackRecords |= lost;
+    partition.mayLackMarkers |= lost;
     for (Entry entry : partition.entries.values()) {
       entry.mayBeLost |= lost;
       entry.mayBeDisplaced |= displaced;
@@ -402,8 +407,12 @@ final class RecordModel {
 
   /** Checks all replicas of a partition, by broker. They must be in sync. */
   void check(Place place, String topic, Map<Integer, Content> replicas) {
+    boolean someHang =
+        partition(place).mayLackMarkers
+            && replicas.values().stream().map(Content::stableEnd).distinct().count() > 1;
     // An excuse allows a record to be missing, but not from only some of the replicas.
     if (!askedToPurge.contains(place.topicId())
+        && !someHang
         && replicas.values().stream().map(Content::visible).distinct().count() > 1) {
       throw violated("replicasInSyncAgree", topic + " " + place + " has " + replicas);
     }
