@@ -4,6 +4,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.MetadataChange;
@@ -12,10 +13,10 @@ import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What the logs of a broker that has missed the comparison mean for the partitions that have had no
@@ -39,7 +40,7 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
           chosen.set(index, end);
         } else if (isAwaitedInVain(topic.id(), state, before.get(index))) {
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), notAwaited(state))));
-        } else if (end != null && hasNewDisk() && isOnlyInSync(state) && !state.lost()) {
+        } else if (end != null && hasNewDisk() && isAwaited(state)) {
           // The broker may still have been copying the log to its new disk.
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), withBestCopy(state))));
           chosen.set(index, end);
@@ -60,7 +61,7 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
   private boolean makesItTheBestCopy(MetadataChange change) {
     return change.record() instanceof PartitionRecord next
         && next.state().lost()
-        && isOnlyInSync(next.state())
+        && next.state().isr().equals(List.of(report.brokerId()))
         && report.endOf(next.topicId(), next.state().partition()) != null;
   }
 
@@ -70,11 +71,20 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
    */
   private List<MetadataChange> acceptNewDisk(List<MetadataChange> decided) {
     BrokerImage old = Objects.requireNonNull(image.cluster().broker(report.brokerId()));
-    Set<RecordKey> spared = decided.stream().map(MetadataChange::key).collect(Collectors.toSet());
-    List<MetadataChange> changes = new ArrayList<>(Elections.withoutLostBroker(image, old.id()));
-    changes.removeIf(change -> spared.contains(change.key()));
-    changes.add(report.withItsDirectory(old));
-    return changes;
+    Map<RecordKey, MetadataChange> changes = new LinkedHashMap<>();
+    Elections.withoutLostBroker(image, old.id()).forEach(one -> changes.put(one.key(), one));
+    for (TopicsImage.Partition partition : image.topics().partitionsOn(old.id())) {
+      PartitionImage state = partition.state();
+      // Its log is unreadable, and only the operator may give it up.
+      if (state.isr().equals(List.of(old.id())) && state.eligible().isEmpty()) {
+        var lost = new PartitionRecord(partition.topic().id(), state.asLost(state.isr()));
+        changes.put(lost.key(), MetadataChange.put(lost));
+      }
+    }
+    decided.forEach(one -> changes.remove(one.key()));
+    MetadataChange directory = report.withItsDirectory(old);
+    changes.put(directory.key(), directory);
+    return List.copyOf(changes.values());
   }
 
   private boolean hasNewDisk() {
@@ -82,8 +92,8 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
     return broker != null && !broker.directory().equals(report.directory());
   }
 
-  private boolean isOnlyInSync(PartitionImage state) {
-    return state.isr().equals(List.of(report.brokerId()));
+  private boolean isAwaited(PartitionImage state) {
+    return !state.lost() && state.isr().contains(report.brokerId());
   }
 
   /** Whether the partition is lost, and this broker has more of it than any other. */
@@ -127,7 +137,7 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
 
   /** The lost quorum may have moved the replica away, or the broker has lost its disk. */
   private boolean isAwaitedInVain(Uuid topicId, PartitionImage state, LogEnd chosen) {
-    if (!state.isr().contains(report.brokerId()) || state.lost()) {
+    if (!isAwaited(state)) {
       return false;
     }
     LogEnd end = report.endOf(topicId, state.partition());

@@ -189,10 +189,11 @@ public record ReportLogs(
     if (state == null) {
       return true;
     }
-    if (state.isr().contains(brokerId)
-        || state.eligible().contains(brokerId)
-        || state.partition() >= chosen.size()) {
+    if (state.isr().contains(brokerId) || state.eligible().contains(brokerId)) {
       return false;
+    }
+    if (state.partition() >= chosen.size()) { // added again since the recovery
+      return firstStart() != null && end.offset() > 0;
     }
     LogEnd winner = chosen.get(state.partition());
     // If the quorum went back in time, a log with an older epoch can have committed records too.

@@ -3,6 +3,8 @@ package io.millrace.metadata.controller;
 import static io.millrace.metadata.request.ReportLogs.Use.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.request.CreatePartitions;
+import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ElectLeaders;
@@ -103,6 +105,38 @@ class LostPartitionTest {
     assertThat(cluster.start(2)).isEmpty();
 
     assertThat(cluster.topics()).isEqualTo("t [1, 2] lost, best [2]; u [2, 3] led by 3");
+  }
+
+  @Test
+  void logOnANewerDisk_staysTheBestCopy_whenAnotherAwaitedBrokerIsEmpty() {
+    cluster.topic("t", 1, 2, 3).newDisk(1).newDisk(2).newDisk(3).log(2, "t", OPEN, 5);
+    cluster.recover(false, Set.of(), 1);
+    assertThat(cluster.topics()).isEqualTo("t [1, 2, 3] waits for [2, 3]");
+
+    cluster.start(2);
+    cluster.start(3);
+
+    assertThat(cluster.topics()).isEqualTo("t [1, 2, 3] lost, best [2]");
+  }
+
+  @Test
+  void unreadableLogOnANewerDisk_waitsForTheOperator() {
+    cluster.topic("t", 1, 2).topic("u", 1, 2).newDisk(1).newDisk(2);
+    cluster.log(2, "t", OPEN, 5).damagedLog(2, "u").recover(false, Set.of(), 1, 3);
+
+    cluster.start(2);
+
+    assertThat(cluster.topics()).isEqualTo("t [1, 2] lost, best [2]; u [1, 2] lost, best [2]");
+  }
+
+  @Test
+  void lateLogOfAPartitionThatWasAddedAgain_isSetAside() {
+    cluster.topic("t", 1).log(1, "t", OPEN, 5).log(3, "t", OPEN, 1, new LogEnd(0, 7), 0);
+    cluster.recover(false, Set.of(), 1, 2);
+    var growth = new CreatePartitions.Growth("t", 2, List.of(List.of(2)));
+    cluster.run(new CreatePartitions(List.of(growth), false));
+
+    assertThat(cluster.start(3).values()).containsExactly(List.of(1));
   }
 
   @Test
