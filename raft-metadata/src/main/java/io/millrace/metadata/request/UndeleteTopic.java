@@ -17,6 +17,7 @@ import io.millrace.metadata.record.RecordKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -69,7 +70,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
   }
 
   /**
-   * @param logs by partition and broker, as far as they are known
+   * @param logs by partition and broker; empty unless every broker was asked
    */
   ControlDecision<Response> bringBack(
       DeletedTopicImage deleted,
@@ -101,8 +102,9 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
       PartitionImage next = resume(state, intact, active);
       if (isIncomplete(state, intact)) {
         incomplete.add(state.partition());
-        List<Integer> best =
-            withNewestLog(next.replicas(), logs.getOrDefault(state.partition(), Map.of()));
+        Map<Integer, LogEnd> ends = new HashMap<>(logs.getOrDefault(state.partition(), Map.of()));
+        ends.values().removeIf(LogEnd.EMPTY::equals); // even an unreadable log may have more
+        List<Integer> best = withNewestLog(next.replicas(), ends);
         next = next.asLost(best.isEmpty() ? next.isr() : best);
         if (allowsUncleanElection(deleted, image)) {
           next = LeaderElector.elect(next, active, false);

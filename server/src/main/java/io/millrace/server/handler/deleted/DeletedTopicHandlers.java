@@ -123,7 +123,10 @@ public final class DeletedTopicHandlers {
     return KeptLogSurvey.take(brokers, ownLogs, id, SURVEY_TIMEOUT)
         .thenCompose(
             survey -> {
-              Result problem = sameName == null ? problem(survey, request, name) : null;
+              Result problem = problem(survey, request, name);
+              if (problem != null && sameName != null) { // a part of the logs would mislead
+                return send(context, new UndeleteTopic(id, replace), request);
+              }
               return problem != null
                   ? refused(problem)
                   : send(
