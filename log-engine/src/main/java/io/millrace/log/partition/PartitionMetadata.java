@@ -51,7 +51,7 @@ public final class PartitionMetadata {
   @Internal
   public static void addChecksum(LogStorage storage, TopicPartitionId id) {
     byte[] whole = encode(id.topicId());
-    int start = whole.length - checksumOf("").length() - 1;
+    int start = whole.length - checksumOf("").length() - 2; // at the line break before it
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), false)) {
       if (file.size() >= start && file.size() < whole.length) {
         file.write(ByteBuffer.wrap(whole, start, whole.length - start), start);

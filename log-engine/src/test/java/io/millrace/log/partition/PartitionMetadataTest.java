@@ -30,7 +30,7 @@ final class PartitionMetadataTest {
 
   @Test
   void tornChecksum_isAccepted_andCompleted() throws IOException {
-    for (int length = whole.indexOf("crc32c"); length < whole.length(); length++) {
+    for (int length = whole.indexOf("\ncrc32c"); length < whole.length(); length++) {
       store(whole.substring(0, length));
       assertThat(PartitionMetadata.read(disk, DIRECTORY)).isEqualTo(ID);
 
