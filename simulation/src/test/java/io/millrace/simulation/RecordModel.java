@@ -39,6 +39,10 @@ final class RecordModel {
    */
   record Content(Map<Long, Item> items, Set<String> visible, long stableEnd) {
     static final Content NONE = new Content(Map.of(), Set.of(), 0);
+
+    boolean hasOpenTransaction() {
+      return items.keySet().stream().anyMatch(offset -> offset >= stableEnd);
+    }
   }
 
   private static final class Entry {
@@ -123,6 +127,7 @@ final class RecordModel {
   private final Set<Uuid> unreadSuperseded = new HashSet<>();
   private final Set<Uuid> purged = new TreeSet<>();
   private Set<Uuid> kept = Set.of();
+  private MetadataImage previous = MetadataImage.EMPTY;
   private boolean twoHistories;
   private final Set<Integer> withHarmedLogsAside = new HashSet<>();
 
@@ -202,10 +207,12 @@ final class RecordModel {
         partition.electable = new TreeSet<>(state.isr());
         partition.electable.addAll(state.eligible());
         partition.holders.addAll(state.replicas());
-        partition.wasUndeletedAsLost |= state.lost() && !before.contains(topic.id());
-        partition.wasDeleted |= image.topics().topic(topic.id()) == null;
+        partition.wasUndeletedAsLost |=
+            state.lost() && isInService(image, topic.id()) && !isInService(previous, topic.id());
+        partition.wasDeleted |= !isInService(image, topic.id());
       }
     }
+    previous = image;
     for (Uuid id : before) {
       if (!kept.contains(id)) {
         if (!askedToPurge.contains(id)) {
@@ -219,7 +226,12 @@ final class RecordModel {
   /** The metadata go back to this image. */
   void forgetMetadataAfter(MetadataImage image) {
     kept = Set.of();
+    previous = image;
     purged.removeIf(id -> !image.topics().isPurged(id));
+  }
+
+  private static boolean isInService(MetadataImage image, Uuid topicId) {
+    return image.topics().topic(topicId) != null;
   }
 
   private static List<TopicImage> keptTopics(MetadataImage image) {
@@ -407,8 +419,10 @@ final class RecordModel {
 
   /** Checks all replicas of a partition, by broker. They must be in sync. */
   void check(Place place, String topic, Map<Integer, Content> replicas) {
+    Partition partition = partition(place);
+    partition.mayLackMarkers &= replicas.values().stream().anyMatch(Content::hasOpenTransaction);
     boolean someHang =
-        partition(place).mayLackMarkers
+        partition.mayLackMarkers
             && replicas.values().stream().map(Content::stableEnd).distinct().count() > 1;
     // An excuse allows a record to be missing, but not from only some of the replicas.
     if (!askedToPurge.contains(place.topicId())
