@@ -96,7 +96,12 @@ final class Operator {
         List<String> causes = health.findings().stream().map(Finding::cause).toList();
         throw violated(
             "clusterRecovers",
-            "findings " + causes + ", purged logs " + purgedLogs() + ", unreadable " + unreadable());
+            "findings "
+                + causes
+                + ", purged logs "
+                + purgedLogs()
+                + ", unreadable "
+                + unreadable());
       }
     }
   }

@@ -74,9 +74,9 @@ public final class SegmentSwap {
   }
 
   /**
-   * Deletes the producer snapshots from before the last removed tombstone or marker. They may call a
-   * transaction open, and a replay would find no marker that ends it. {@link #writeIntention} makes
-   * the deletions durable. Cleaner loop.
+   * Deletes the producer snapshots from before the last removed tombstone or marker. They may call
+   * a transaction open, and a replay would find no marker that ends it. {@link #writeIntention}
+   * makes the deletions durable. Cleaner loop.
    */
   @Internal
   public void deleteSnapshotsBefore(long removedEnd) throws IOException {

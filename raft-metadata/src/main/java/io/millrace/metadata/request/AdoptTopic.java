@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * every broker, and none has such a log open. Can be repeated.
  *
  * <p>A deleted topic keeps its replicas and configs, and the logs matter only for its incomplete
- * partitions. For any other topic, each partition continues with its newest log, and nothing expires.
+ * partitions. For any other topic, each partition continues with its newest log, and nothing
+ * expires.
  *
  * @param logs by partition and broker; an offset below 0 stands for an unreadable log, which may be
  *     the newest

@@ -3,10 +3,10 @@ package io.millrace.metadata.controller;
 import static io.millrace.metadata.request.ReportLogs.Use.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.request.CreatePartitions;
-import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.metadata.request.ElectLeaders;
 import io.millrace.metadata.request.UndeleteTopic;
 import io.millrace.metadata.request.UnregisterBroker;

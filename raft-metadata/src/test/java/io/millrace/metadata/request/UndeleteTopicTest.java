@@ -3,9 +3,9 @@ package io.millrace.metadata.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Feature;
-import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.kv.AppliedLog;
