@@ -1,8 +1,10 @@
 package io.millrace.simulation;
 
 import io.millrace.log.LogDirectory;
+import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
+import io.millrace.simulation.Invariants.Place;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,8 +28,13 @@ import org.jspecify.annotations.Nullable;
 final class FileDamage {
 
   private static final String ID_FILE = "partition.metadata";
+  private static final String EPOCHS_FILE = "leader-epoch-checkpoint";
   private static final String NOTE_FILE = "set-aside";
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: (\\S+)");
+
+  /** The topic id, the partition and the recovery point in the name of a deleted topic's log. */
+  private static final Pattern KEPT_LOG = Pattern.compile("deleted\\.([^.]+)\\.(\\d+)\\.(\\d+)\\.");
+
   private static final Pattern CHECKSUM = Pattern.compile("crc32c: \\w{4}");
 
   private final SimulatedCluster cluster;
@@ -41,6 +48,10 @@ final class FileDamage {
   private final Map<String, byte[]> idFiles = new TreeMap<>();
   private final Set<Uuid> topicsWithoutId = new HashSet<>();
   private final Set<Uuid> topicsWithoutNote = new HashSet<>();
+
+  /** Their logs were not opened between a crash and the deletion, so damage can look like a tear. */
+  private final Set<Uuid> topicsWithUnknownEnd = new HashSet<>();
+
   private boolean hasStaleMark;
   private boolean harmedJournal;
   private boolean harmedLogAside;
@@ -116,6 +127,7 @@ final class FileDamage {
     model.damagedNotes(id, topicsWithoutNote::contains);
     if (wasClean) {
       model.harmed(id, harmedTopics::contains);
+      model.harmedSilently(id, topicsWithUnknownEnd::contains);
     } else {
       // Nothing may show how far the last writes before the crash went.
       model.harmedSilently(id, topic -> harmedJournal || harmedTopics.contains(topic));
@@ -144,13 +156,34 @@ final class FileDamage {
     Uuid topic = topicOf(files, log);
     byte[] id = Objects.requireNonNull(files.get(log + "/" + ID_FILE)).clone();
     boolean isSameLog = Objects.equals(topic, topicOf(older.logs().files(), log));
-    String path = damageOne(files, isSameLog ? older.logs().files() : Map.of(), log + "/");
+    Map<String, byte @Nullable []> stale =
+        new TreeMap<>(isSameLog ? older.logs().files() : Map.of());
+    if (mayHaveOneBatchInItsLastEpoch(log, topic)) {
+      stale.remove(log + "/" + EPOCHS_FILE);
+    }
+    String path = damageOne(files, stale, log + "/");
     if (path.endsWith(".log")) {
       noteLossIn(log, topic);
     } else if (path.endsWith(ID_FILE)) {
       noteIdOf(log, topic, id);
     } else if (log.startsWith("stray.") && path.endsWith(NOTE_FILE)) {
       topicsWithoutNote.add(Objects.requireNonNull(topic));
+    }
+  }
+
+  /** A limit in the manual: with a stale file of epochs, that batch would look damaged. */
+  private boolean mayHaveOneBatchInItsLastEpoch(String log, @Nullable Uuid topic) {
+    byte[] file = now.logs().files().get(log + "/" + EPOCHS_FILE);
+    if (file == null || isClosed(log)) {
+      return false;
+    }
+    int partition = Integer.parseInt(log.substring(log.lastIndexOf('-') + 1));
+    long end = model.ends().getOrDefault(new Place(Objects.requireNonNull(topic), partition), 0L);
+    try {
+      LeaderEpochs epochs = LeaderEpochs.decode(file);
+      return epochs.epochAt(end - 2) < epochs.latest();
+    } catch (IllegalArgumentException damagedBefore) {
+      return false;
     }
   }
 
@@ -167,6 +200,14 @@ final class FileDamage {
   private void noteLossIn(String log, @Nullable Uuid topic) {
     harmedTopics.add(Objects.requireNonNull(topic));
     harmedLogAside |= isClosed(log);
+    Matcher kept = KEPT_LOG.matcher(log);
+    if (kept.lookingAt()) { // the name has the right id, even if the file was damaged before
+      Place place = new Place(Uuid.parse(kept.group(1)), Integer.parseInt(kept.group(2)));
+      harmedTopics.add(place.topicId());
+      if (Long.parseLong(kept.group(3)) < model.ends().getOrDefault(place, 0L)) {
+        topicsWithUnknownEnd.add(place.topicId());
+      }
+    }
   }
 
   /** Chooses a kind of file first, so that rare kinds get their turn. Returns the path. */
