@@ -382,6 +382,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{coverage.agent} ${test.jvm.pages} ${test.jvm.options}</argLine>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->
@@ -534,6 +535,18 @@
   </build>
 
   <profiles>
+    <!-- -Dtest=NAME runs that unit test, whatever its tags are. -->
+    <profile>
+      <id>one-unit-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tags/>
+      </properties>
+    </profile>
     <!-- -Dit.test=NAME runs only that system test, whatever its tags are. -->
     <profile>
       <id>one-system-test</id>
@@ -579,7 +592,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What CI runs: the formatter's check, Error Prone, simulations with more seeds, and all system tests. -->
+    <!-- What CI runs: the formatter's check, Error Prone, simulations with more seeds, and the slow tests. -->
     <profile>
       <id>thorough</id>
       <properties>

@@ -20,7 +20,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: mvn test -Dmillrace.seeds=240 -Dsimulation.jit.level=4
+      - run: mvn test -Dmillrace.seeds=240 -Dsimulation.jit.level=4 -Dexcluded.tags=
       - run: .ci/search 120 ${{ github.run_number }}00000
 
   lifetime:

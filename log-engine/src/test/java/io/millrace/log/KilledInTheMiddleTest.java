@@ -23,12 +23,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The process is killed, or power is lost, before each change that an operation makes on the disk.
  * All data that the operation should not change must survive.
  */
+@Tag("thorough")
 final class KilledInTheMiddleTest {
 
   /**

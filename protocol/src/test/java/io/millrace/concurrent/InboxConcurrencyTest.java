@@ -6,9 +6,11 @@ import io.millrace.concurrent.Inbox.WhenRejected;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each item is received once, or dropped once when the inbox has ended. */
+@Tag("thorough")
 class InboxConcurrencyTest {
 
   private static final int INVOCATIONS = 300;

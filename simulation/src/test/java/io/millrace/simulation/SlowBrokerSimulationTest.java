@@ -16,11 +16,13 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Slow brokers under load, with the real probes, controller, replication and log. */
+@Tag("thorough")
 class SlowBrokerSimulationTest {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;

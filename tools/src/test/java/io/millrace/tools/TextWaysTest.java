@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,6 +38,7 @@ import picocli.CommandLine;
 
 /** Every way that text enters or leaves a command. */
 @Timeout(120)
+@Tag("thorough")
 class TextWaysTest {
   private static final String NAME = "grü\nß\r\u001b[2J\u009b\u202e\te";
 

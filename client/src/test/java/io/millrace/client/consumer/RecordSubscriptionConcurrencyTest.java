@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that signals are sequential, records never exceed the demand, delivery never stalls while
  * there are records and demand, and the stream ends once.
  */
+@Tag("thorough")
 class RecordSubscriptionConcurrencyTest {
 
   private static final class Stream implements Flow.Subscriber<ConsumerRecord<String, String>> {

@@ -7,6 +7,7 @@ import io.millrace.concurrent.Interleavings;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  * Checks that the capacity is never exceeded, no thread waits while memory is free, and no memory
  * leaks.
  */
+@Tag("thorough")
 class MemoryBudgetConcurrencyTest {
 
   private static boolean reserve(MemoryBudget budget, long bytes) {

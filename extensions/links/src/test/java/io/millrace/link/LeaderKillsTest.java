@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies between two replicated clusters, each of which loses all its nodes in turn. */
+@Tag("thorough")
 class LeaderKillsTest {
 
   private static final String SMALL_SEGMENTS = "internal.segment.bytes=150";

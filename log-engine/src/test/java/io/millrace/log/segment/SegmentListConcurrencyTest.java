@@ -6,9 +6,11 @@ import io.millrace.concurrent.Interleavings;
 import io.millrace.log.simulated.SimulatedStorage;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers run while a log adds and removes segments: each sees a consistent snapshot. */
+@Tag("thorough")
 final class SegmentListConcurrencyTest {
 
   @Test

@@ -4,9 +4,11 @@ import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
 import io.millrace.concurrent.Race;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lookups that run concurrently with the append loop while the columns grow. */
+@Tag("thorough")
 final class SparseIndexConcurrencyTest {
 
   /** Entry i: offset 10 i, position 100 i, timestamp 1000 i. */

@@ -9,9 +9,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers run while the append loop publishes batches and releases the chunk. */
+@Tag("thorough")
 final class TailChunkConcurrencyTest {
 
   private static final int SIZE = RecordBatch.HEADER_SIZE;

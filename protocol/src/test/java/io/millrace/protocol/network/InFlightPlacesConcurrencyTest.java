@@ -3,9 +3,11 @@ package io.millrace.protocol.network;
 import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Never more requests in flight than places, and no place is lost. */
+@Tag("thorough")
 class InFlightPlacesConcurrencyTest {
 
   private static void use(InFlightPlaces places) {

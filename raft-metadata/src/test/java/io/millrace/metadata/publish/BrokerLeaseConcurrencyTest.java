@@ -3,9 +3,11 @@ package io.millrace.metadata.publish;
 import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader of the lease sees a consistent snapshot. */
+@Tag("thorough")
 class BrokerLeaseConcurrencyTest {
 
   private static final long LEASE = 66;

@@ -8,9 +8,11 @@ import io.millrace.concurrent.Race;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A fetch that registers while the log grows or the leader changes is woken exactly once. */
+@Tag("thorough")
 class DataWaitersConcurrencyTest {
 
   /** One end as the log publishes it: stored with release. */

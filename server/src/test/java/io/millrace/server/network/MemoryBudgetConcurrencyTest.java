@@ -4,9 +4,11 @@ import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connection that waits for memory resumes exactly once when memory is available. */
+@Tag("thorough")
 class MemoryBudgetConcurrencyTest {
 
   @Test

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Concurrent connections never exceed the session limit, and no session has two owners. */
+@Tag("thorough")
 class FetchSessionsConcurrencyTest {
 
   private static final Clock CLOCK =
