@@ -49,7 +49,9 @@ final class FileDamage {
   private final Set<Uuid> topicsWithoutId = new HashSet<>();
   private final Set<Uuid> topicsWithoutNote = new HashSet<>();
 
-  /** Their logs were not opened between a crash and the deletion, so damage can look like a tear. */
+  /**
+   * Their logs were not opened between a crash and the deletion, so damage can look like a tear.
+   */
   private final Set<Uuid> topicsWithUnknownEnd = new HashSet<>();
 
   private boolean hasStaleMark;
