@@ -198,6 +198,19 @@ final class ReplicaRole {
   }
 
   private void enter(PartitionImage state) {
+    if (state.leader() == context.nodeId()
+        && log.latestEpoch() > state.leaderEpoch()
+        && log.damage() == null) {
+      // No checksum covers the epoch of a batch. This log would reject every write, and its
+      // followers would copy the wrong epoch. As the last replica, it returns marked as damaged.
+      log.markOutdated(
+          "this log has leader epoch "
+              + log.latestEpoch()
+              + ", but the partition has reached only "
+              + state.leaderEpoch()
+              + ". Its last batch is damaged, or the metadata was restored from a backup");
+      return;
+    }
     if (state.leader() != context.nodeId() || tier.canLead()) {
       onRole.accept(become(role, state));
       return;

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.EpochEnd;
+import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.ErrorCode;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,17 @@ class PartitionFailuresTest {
     assertThat(node.log.logStartOffset()).isZero();
     assertThat(node.partition.lookupEpoch(EPOCH, -1))
         .isEqualTo(new EpochLookup(ErrorCode.NOT_LEADER_OR_FOLLOWER, EpochEnd.UNKNOWN));
+  }
+
+  @Test
+  void logWithALaterEpochThanItsPartition_doesNotLead_andCountsAsDamaged() {
+    node.log.appendAsLeader(Batches.of(1_700_000_000_000L, "c"), EPOCH + 256);
+    node.runAll();
+
+    node.state(1, EPOCH + 1, 1, 1, 2);
+
+    assertThat(node.partition.role().isLeader()).isFalse();
+    assertThat(node.log.damage()).contains("leader epoch " + (EPOCH + 256));
   }
 
   @Test
