@@ -23,6 +23,20 @@ jobs:
       - run: mvn test -Dmillrace.seeds=240 -Dsimulation.jit.level=4 -Dexcluded.tags=
       - run: .ci/search 120 ${{ github.run_number }}00000
 
+  lives:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          mvn test -pl simulation -am -Dtest=ClusterLifeSimulationTest -Dsimulation.jit.level=4
+          -Dmillrace.seed=${{ github.run_number }}0000 -Dmillrace.seeds=5000
+
   lifetime:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
