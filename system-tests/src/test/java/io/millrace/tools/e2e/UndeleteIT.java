@@ -256,6 +256,30 @@ class UndeleteIT {
   }
 
   @Test
+  @Tag("thorough")
+  void partitionWithoutACompleteReplica_continuesWithTheNewestLog() throws IOException {
+    try (var cluster =
+        new CommandCluster(directory, 4, 1, Map.of("delete.topic.grace.ms", "3600000"))) {
+      cluster.start(1, 2, 3, 4);
+      cluster.ok("topics create orders --replica-assignment 2:3:4 --config min.insync.replicas=1");
+      cluster.produce("orders", "a");
+      cluster.kill(2);
+      cluster.produce("orders", "b");
+      cluster.kill(3);
+      cluster.produce("orders", "c");
+      cluster.ok("topics delete orders");
+      cluster.kill(4);
+      Files.move(directory.resolve("node-4"), directory.resolve("lost-disk"));
+      cluster.start(2, 3, 4);
+
+      cluster.run("topics undelete orders");
+      cluster.ok("leaders elect --unclean orders --yes");
+
+      assertThat(cluster.consume("orders")).containsExactly("a", "b");
+    }
+  }
+
+  @Test
   void logsThatTheMetadataDoNotKnow_areReported_andStayUntilTheyAreUndeletedOrPurged()
       throws IOException {
     var settings = Map.of("log.segment.delete.delay.ms", "0");
