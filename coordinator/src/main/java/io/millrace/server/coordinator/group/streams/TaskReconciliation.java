@@ -4,8 +4,8 @@ import io.millrace.server.coordinator.group.record.MemberState;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsCurrentValue;
 import io.millrace.server.coordinator.group.record.Task;
 import io.millrace.server.coordinator.group.record.Tasks;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -49,15 +49,26 @@ final class TaskReconciliation {
           case STABLE -> now.epoch() == targetEpoch;
           case UNREVOKED ->
               reported == null
-                  || has(reported, now.revokingActive().keySet(), now.revokingStandby());
+                  || has(
+                      reported,
+                      now.revokingActive().keySet(),
+                      now.revokingStandby(),
+                      now.standby());
           case UNRELEASED -> false;
         };
     return waits ? now : advance(now, target, targetEpoch, reported, others);
   }
 
-  private static boolean has(Tasks reported, Collection<Task> active, Collection<Task> standby) {
+  /**
+   * Whether the member still has a task that it must give up. A slow member can have a revoked
+   * active task as a standby task, if it has not yet applied the promotion.
+   */
+  private static boolean has(
+      Tasks reported, Set<Task> active, Set<Task> standby, Set<Task> remainingStandby) {
     return !Collections.disjoint(reported.active(), active)
-        || !Collections.disjoint(reported.standby(), standby);
+        || reported.standby().stream()
+            .filter(task -> !remainingStandby.contains(task))
+            .anyMatch(task -> standby.contains(task) || active.contains(task));
   }
 
   private static StreamsCurrentValue advance(
@@ -85,7 +96,7 @@ final class TaskReconciliation {
     SortedSet<Task> revokingStandby = new TreeSet<>(now.standby());
     revokingStandby.removeAll(standby);
     if (!(revokingActive.isEmpty() && revokingStandby.isEmpty())
-        && (reported == null || has(reported, revokingActive.keySet(), revokingStandby))) {
+        && (reported == null || has(reported, revokingActive.keySet(), revokingStandby, standby))) {
       // Tasks that were already given up become free only with the next epoch: until then, a
       // delayed commit of this member could still be accepted.
       revokingActive.putAll(now.revokingActive());

@@ -66,6 +66,20 @@ class TaskReconciliationTest {
   }
 
   @Test
+  void promotedTaskThatIsStillStandbyInTheMember_isNotFreeYet() {
+    Tasks reported = tasks(List.of(), List.of(A));
+
+    StreamsCurrentValue revoking =
+        TaskReconciliation.next(at(2, List.of(A), List.of()), Tasks.NONE, 3, reported, FREE);
+
+    assertThat(revoking.revokingActive()).containsOnlyKeys(A);
+    assertThat(TaskReconciliation.next(revoking, Tasks.NONE, 3, reported, FREE))
+        .isEqualTo(revoking);
+    assertThat(TaskReconciliation.next(revoking, Tasks.NONE, 3, Tasks.NONE, FREE).epoch())
+        .isEqualTo(3);
+  }
+
+  @Test
   void taskThatAnotherMemberHas_isAssignedLater() {
     Tasks target = tasks(List.of(A), List.of());
     StreamsCurrentValue waiting =
