@@ -149,11 +149,14 @@ class TaskAssignorTest {
 
     program.members.put("new-0", new TaskAssignor.Member("new", Tasks.NONE));
     Map<String, Tasks> after = program.assign();
-    long moved =
-        before.keySet().stream()
-            .flatMap(id -> active(after, id).stream().filter(t -> !active(before, id).contains(t)))
-            .count();
-    assertThat(moved).isZero(); // all that moves goes to the new member
+    for (String id : before.keySet()) {
+      if (!active(before, id).containsAll(active(after, id))) {
+        // The new shares can round up for a process that they rounded down for before.
+        assertThat(active(after, id))
+            .containsAll(active(before, id))
+            .hasSize(active(before, id).size() + 1);
+      }
+    }
   }
 
   private static SortedSet<Task> active(Map<String, Tasks> assigned, String id) {
