@@ -616,7 +616,7 @@ public final class PartitionRegistry implements ImageListener {
     if (topic != null
         && state != null
         && RepairRule.canLeaveService(
-            applied, topic, state, context.nodeId(), context.standing().get())) {
+            applied, topic, state, context.nodeId(), context.standing().get(), partition::blocks)) {
       partition.takeOutOfService("its data is damaged: " + damage);
     }
   }

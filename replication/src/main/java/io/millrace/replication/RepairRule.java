@@ -5,6 +5,8 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * When a replica with damaged data leaves service, and when its log may be rebuilt. Pure.
@@ -30,18 +32,24 @@ final class RepairRule {
   }
 
   /**
-   * Whether other in-sync replicas can take over. Otherwise this one stays in service: all but the
-   * damaged range can be read, and it may be the only copy. Without a controller no replica can
-   * take over, and the leader needs the fetches of this replica to keep leading.
+   * Whether another replica can take over. Otherwise this one stays in service: all but the damaged
+   * range can be read, and it may be the only copy. Without a controller no replica can take over,
+   * and the leader needs the fetches of this replica to keep leading.
+   *
+   * <p>An eligible replica has all committed records, but its election drops the other records. So
+   * it first copies as many as it can.
+   *
+   * @param isBlocked whether the damage keeps a follower from catching up
    */
   static boolean canLeaveService(
       MetadataImage image,
       TopicImage topic,
       PartitionImage state,
       int self,
-      BrokerStanding standing) {
+      BrokerStanding standing,
+      IntPredicate isBlocked) {
     return standing == BrokerStanding.CONFIRMED
-        && state.isr().stream()
+        && Stream.concat(state.isr().stream(), state.eligible().stream().filter(isBlocked::test))
             .anyMatch(
                 id -> id != self && image.cluster().serves(id, topic.id(), state.partition()));
   }

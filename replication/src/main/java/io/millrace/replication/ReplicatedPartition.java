@@ -411,6 +411,9 @@ public final class ReplicatedPartition {
       // A follower that runs 1.1.0 starts again after this error too.
       return reads.startAgain(held, ErrorCode.OFFSET_OUT_OF_RANGE, log.logStartOffset());
     }
+    if (replica != null) {
+      replica.noteBlocked(result.error() == ErrorCode.KAFKA_STORAGE_ERROR);
+    }
     if (replica != null && replica.noteLogStart(request.logStartOffset())) {
       leader.onFollowerLogStart();
     }
@@ -442,6 +445,13 @@ public final class ReplicatedPartition {
     LeaderPartition leader = role.now().asLeader();
     ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);
     return replica != null && replica.logStart() >= 0 && replica.logStart() <= offset;
+  }
+
+  /** Whether this replica leads and cannot read the records that a follower needs. Any thread. */
+  boolean blocks(int replicaId) {
+    LeaderPartition leader = role.now().asLeader();
+    ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);
+    return replica != null && replica.isBlocked();
   }
 
   /**

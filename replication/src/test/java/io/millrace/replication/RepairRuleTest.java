@@ -15,6 +15,8 @@ import io.millrace.protocol.Uuid;
 import io.millrace.replication.RepairRule.Repair;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class RepairRuleTest {
@@ -70,10 +72,30 @@ class RepairRuleTest {
     PartitionImage state = state(SELF, 1, 2);
     TopicImage topic = new TopicImage(new Uuid(1, 2), "orders", List.of(state));
 
-    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.CONFIRMED))
+    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.CONFIRMED, id -> true))
         .isTrue();
-    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.UNCONFIRMED))
+    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.UNCONFIRMED, id -> true))
         .isFalse();
+  }
+
+  @Test
+  void lastInSyncReplica_leavesService_onceItsDamageBlocksAnEligibleReplica() {
+    var brokers =
+        PersistentMap.<Integer, BrokerImage>empty()
+            .with(2, Fixture.broker(2, 22))
+            .with(3, Fixture.broker(3, 33));
+    var image =
+        new MetadataImage(
+            1, 1, new ClusterImage("c", brokers), TopicsImage.EMPTY, ConfigsImage.EMPTY, 0);
+    PartitionImage state = state(SELF, SELF, 2).next(SELF, List.of(SELF));
+    TopicImage topic = new TopicImage(new Uuid(1, 2), "orders", List.of(state));
+    Predicate<IntPredicate> leavesIfBlocked =
+        blocked -> RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.CONFIRMED, blocked);
+
+    assertThat(state.eligible()).containsExactly(2);
+    assertThat(leavesIfBlocked.test(id -> false)).as("2 is still catching up").isFalse();
+    assertThat(leavesIfBlocked.test(id -> id == 3)).as("3 may lack committed records").isFalse();
+    assertThat(leavesIfBlocked.test(id -> id == 2)).isTrue();
   }
 
   @Test
@@ -94,7 +116,7 @@ class RepairRuleTest {
     assertThat(RepairRule.isOffline(image, topic, state, SELF)).isTrue();
     assertThat(RepairRule.isOffline(image, topic, state, 2)).isFalse();
     assertThat(RepairRule.isOffline(image, topic, state, 3)).isFalse();
-    assertThat(RepairRule.canLeaveService(image, topic, state, 2, BrokerStanding.CONFIRMED))
+    assertThat(RepairRule.canLeaveService(image, topic, state, 2, BrokerStanding.CONFIRMED, id -> true))
         .as("the only in-sync replica")
         .isFalse();
   }

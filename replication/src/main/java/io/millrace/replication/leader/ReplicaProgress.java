@@ -1,5 +1,6 @@
 package io.millrace.replication.leader;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -46,6 +47,8 @@ public final class ReplicaProgress {
 
   @SuppressWarnings("UnusedVariable") // read through its handle
   private long logStart = -1;
+
+  private volatile boolean blocked;
 
   private long lastFetchNanos;
   private long leaderEndAtLastFetch;
@@ -157,6 +160,20 @@ public final class ReplicaProgress {
   /** Where the replica's log started at its last fetch; -1 before the first. Any thread. */
   public long logStart() {
     return (long) LOG_START.getOpaque(this);
+  }
+
+  /** Notes whether the leader failed to read the records that a fetch asked for. Any thread. */
+  @Internal
+  public void noteBlocked(boolean isBlocked) {
+    if (blocked != isBlocked) {
+      blocked = isBlocked;
+    }
+  }
+
+  /** Whether the leader could not read the records for the last fetch. Any thread. */
+  @Internal
+  public boolean isBlocked() {
+    return blocked;
   }
 
   /** Whether the replica is known to have followed this leader at the time or later. Any thread. */
