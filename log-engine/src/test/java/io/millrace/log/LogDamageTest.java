@@ -569,6 +569,29 @@ final class LogDamageTest {
   }
 
   @Test
+  void damageInTheActiveSegment_endsWhenItsRecordsAreDeleted() throws IOException {
+    LogFixture fixture = eight("segment.bytes", "100000", "retention.ms", "-1");
+    stop(fixture);
+    fixture.disk.corrupt(segment(0), 65);
+    fixture.reopen();
+    fixture.log.setHighWatermark(8);
+    assertThat(fixture.log.read(0, 100, 8, true)).isInstanceOf(LogRead.Failed.class);
+    fixture.run();
+
+    fixture.log.advanceLogStart(1);
+    fixture.append("later");
+    assertThat(fixture.log.damage()).as("the segment still has records").isNotNull();
+    fixture.log.advanceLogStart(8);
+    fixture.run();
+
+    assertThat(fixture.log.damage()).isNull();
+    fixture.stopAndReopen();
+    assertThat(fixture.log.damage()).isNull();
+    assertThat(fixture.log.logStartOffset()).isEqualTo(8);
+    assertThat(fixture.log.read(8, 100, 9, true)).isInstanceOf(LogRead.Data.class);
+  }
+
+  @Test
   void damageThatIsRemovedBeforeItsFileCouldBeWritten_isForgotten() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);

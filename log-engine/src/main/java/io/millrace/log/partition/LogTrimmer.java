@@ -261,7 +261,20 @@ final class LogTrimmer {
         start);
     state.startAt(start);
     state.changeEpochs(state.epochs.startingAt(start));
+    rollAfterDeletedDamage();
     removeExpired(state.clock.earliestMillis());
+  }
+
+  /** Damage is forgotten when its segment is removed, and the active segment never is. */
+  private void rollAfterDeletedDamage() throws IOException {
+    LogDamage damage = state.damage;
+    if (damage != null
+        && damage.offset() < state.offsets.logStartAcquire()
+        && damage.offset() >= state.segments.active().baseOffset()) {
+      log.writeStaged();
+      state.rollIfPossible();
+      host.flushSoon(log);
+    }
   }
 
   void followLogStart(boolean follows) {
@@ -287,6 +300,7 @@ final class LogTrimmer {
         && (isExpired(active, config, nowMs) || (followsLeader && mayGo(active, 0, nowMs)))) {
       state.rollIfPossible();
     }
+    rollAfterDeletedDamage();
     removeExpired(nowMs);
   }
 
