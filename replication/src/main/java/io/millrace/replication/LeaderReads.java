@@ -40,6 +40,10 @@ final class LeaderReads {
 
   /** The records that a request asks for. */
   ReadResult read(PartitionRole role, ReadRequest request) {
+    if (request.isFollower() && log.damage() != null && log.latestEpoch() > role.leaderEpoch()) {
+      // The follower would copy the damaged epoch, or drop its own intact copy of the batch.
+      return ReadResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, role.leaderId(), role.leaderEpoch());
+    }
     ReadResult result = readRecords(role, request);
     if (!request.isFollower() || !tier.remote().hasRecords()) {
       return result;

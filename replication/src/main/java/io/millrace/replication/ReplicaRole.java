@@ -201,8 +201,8 @@ final class ReplicaRole {
     if (state.leader() == context.nodeId()
         && log.latestEpoch() > state.leaderEpoch()
         && log.damage() == null) {
-      // No checksum covers the epoch of a batch. This log would reject every write, and its
-      // followers would copy the wrong epoch. As the last replica, it returns marked as damaged.
+      // No checksum covers the epoch of a batch. This log would reject every write. As the last
+      // in-sync replica, it returns marked as damaged, and serves only consumers.
       log.markOutdated(
           "this log has leader epoch "
               + log.latestEpoch()

@@ -412,7 +412,10 @@ public final class ReplicatedPartition {
       return reads.startAgain(held, ErrorCode.OFFSET_OUT_OF_RANGE, log.logStartOffset());
     }
     if (replica != null) {
-      replica.noteBlocked(result.error() == ErrorCode.KAFKA_STORAGE_ERROR);
+      // A follower that has lost committed records must not replace this leader.
+      replica.noteBlocked(
+          result.error() == ErrorCode.KAFKA_STORAGE_ERROR
+              && request.fetchOffset() >= log.highWatermark());
     }
     if (replica != null && replica.noteLogStart(request.logStartOffset())) {
       leader.onFollowerLogStart();
@@ -447,7 +450,10 @@ public final class ReplicatedPartition {
     return replica != null && replica.logStart() >= 0 && replica.logStart() <= offset;
   }
 
-  /** Whether this replica leads and cannot read the records that a follower needs. Any thread. */
+  /**
+   * Whether this replica leads and cannot read the uncommitted records that a follower needs. Any
+   * thread.
+   */
   boolean blocks(int replicaId) {
     LeaderPartition leader = role.now().asLeader();
     ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);

@@ -61,6 +61,25 @@ class PartitionFailuresTest {
   }
 
   @Test
+  void unreadableRecords_blockOnlyAFollowerThatHasAllCommittedRecords() {
+    node.state(1, EPOCH, 1, 1, 2);
+    node.produce(1, "c");
+    node.produce(1, "d");
+    node.runAll();
+    node.log.truncateTo(3); // empties the cache, so that reads use the disk
+    node.runAll();
+    long committed = node.log.highWatermark();
+
+    for (long offset : new long[] {0, committed}) {
+      node.disk.failOnce(SimulatedStorage.Access.READ, 0);
+
+      assertThat(node.fetch(2, offset, EPOCH, EPOCH).error())
+          .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      assertThat(node.partition.blocks(2)).isEqualTo(offset == committed);
+    }
+  }
+
+  @Test
   void lookupInAnotherEpoch_isFenced() {
     assertThat(node.partition.lookupEpoch(EPOCH, EPOCH - 1).error())
         .isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);

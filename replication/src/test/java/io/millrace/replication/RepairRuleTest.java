@@ -72,9 +72,13 @@ class RepairRuleTest {
     PartitionImage state = state(SELF, 1, 2);
     TopicImage topic = new TopicImage(new Uuid(1, 2), "orders", List.of(state));
 
-    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.CONFIRMED, id -> true))
+    assertThat(
+            RepairRule.canLeaveService(
+                image, topic, state, SELF, BrokerStanding.CONFIRMED, id -> true))
         .isTrue();
-    assertThat(RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.UNCONFIRMED, id -> true))
+    assertThat(
+            RepairRule.canLeaveService(
+                image, topic, state, SELF, BrokerStanding.UNCONFIRMED, id -> true))
         .isFalse();
   }
 
@@ -90,7 +94,9 @@ class RepairRuleTest {
     PartitionImage state = state(SELF, SELF, 2).next(SELF, List.of(SELF));
     TopicImage topic = new TopicImage(new Uuid(1, 2), "orders", List.of(state));
     Predicate<IntPredicate> leavesIfBlocked =
-        blocked -> RepairRule.canLeaveService(image, topic, state, SELF, BrokerStanding.CONFIRMED, blocked);
+        blocked ->
+            RepairRule.canLeaveService(
+                image, topic, state, SELF, BrokerStanding.CONFIRMED, blocked);
 
     assertThat(state.eligible()).containsExactly(2);
     assertThat(leavesIfBlocked.test(id -> false)).as("2 is still catching up").isFalse();
@@ -116,7 +122,9 @@ class RepairRuleTest {
     assertThat(RepairRule.isOffline(image, topic, state, SELF)).isTrue();
     assertThat(RepairRule.isOffline(image, topic, state, 2)).isFalse();
     assertThat(RepairRule.isOffline(image, topic, state, 3)).isFalse();
-    assertThat(RepairRule.canLeaveService(image, topic, state, 2, BrokerStanding.CONFIRMED, id -> true))
+    assertThat(
+            RepairRule.canLeaveService(
+                image, topic, state, 2, BrokerStanding.CONFIRMED, id -> true))
         .as("the only in-sync replica")
         .isFalse();
   }

@@ -2,8 +2,10 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.ProduceResult;
 import io.millrace.replication.ReplicatedPartition;
@@ -46,6 +48,18 @@ class DamagedLeaderSimulationTest {
         });
   }
 
+  @Test
+  void damagedEpochInTheLastBatch_reachesNoFollower() {
+    run(
+        story -> {
+          story.appendBatchOfAFutureEpoch();
+
+          story.restartAll();
+
+          story.assertThatAllReplicasEndAt(BATCHES);
+        });
+  }
+
   private static void run(Consumer<Story> story) {
     for (long seed : Seeds.oneIn(6)) {
       try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {
@@ -73,16 +87,32 @@ class DamagedLeaderSimulationTest {
       cluster.time().runUntil("the leader is alone", () -> state().isr().size() == 1, 60 * SECOND);
       assertThat(state().eligible()).isNotEmpty();
       write((short) 1);
+    }
+
+    private void stopLeader() {
       leader.stop(() -> {});
       cluster.time().runUntil("stop", () -> !leader.isRunning(), 60 * SECOND);
     }
 
+    private MemoryRecords batch() {
+      return new RecordBatchBuilder(1 << 20)
+          .append(cluster.time().wallMillis(), null, new byte[200])
+          .build()
+          .toHeap();
+    }
+
+    /** A flipped bit can have this effect, because no checksum covers the epoch. */
+    void appendBatchOfAFutureEpoch() {
+      PartitionLog log = replica(leader.id).log();
+      log.appendLoop().execute(() -> log.appendAsLeader(batch(), log.latestEpoch() + 256));
+      cluster.time().runFor(SECOND);
+      stopLeader();
+    }
+
     private void write(short acks) {
       for (int i = 0; i < BATCHES; i++) {
-        var batch = new RecordBatchBuilder(1 << 20);
-        batch.append(cluster.time().wallMillis(), null, new byte[200]);
         CompletableFuture<ProduceResult> answer =
-            replica(leader.id).append(batch.build().toHeap(), acks, 5_000, -1);
+            replica(leader.id).append(batch(), acks, 5_000, -1);
         cluster.time().runUntil("answer", answer::isDone, 30 * SECOND);
         assertThat(answer.join().error()).isEqualTo(ErrorCode.NONE);
       }
@@ -90,6 +120,7 @@ class DamagedLeaderSimulationTest {
 
     /** Returns the offset of the record that it has damaged on the leader. */
     long damageOneOf(long from, long to) {
+      stopLeader();
       Set<Long> offsets = leader.batches(SimulatedCluster.TOPIC, 0);
       offsets.removeIf(offset -> offset < from || offset >= to);
       Set<Long> intact = new HashSet<>(offsets);
@@ -105,7 +136,9 @@ class DamagedLeaderSimulationTest {
       for (long offset = 0; offset < 2 * BATCHES; offset++) {
         var unused = replica(leader.id).log().read(offset, 1, 2 * BATCHES, true);
       }
-      cluster.time().runUntil("damage is found", () -> replica(leader.id).log().damage() != null, SECOND);
+      cluster
+          .time()
+          .runUntil("damage is found", () -> replica(leader.id).log().damage() != null, SECOND);
       // For a while, the followers are registered but copy nothing.
       followers.forEach(follower -> cluster.network().cut(leader.id, follower.id));
       followers.forEach(SimulatedNode::start);

@@ -162,7 +162,9 @@ public final class ReplicaProgress {
     return (long) LOG_START.getOpaque(this);
   }
 
-  /** Notes whether the leader failed to read the records that a fetch asked for. Any thread. */
+  /**
+   * Notes whether a fetch asked for uncommitted records that the leader cannot read. Any thread.
+   */
   @Internal
   public void noteBlocked(boolean isBlocked) {
     if (blocked != isBlocked) {
@@ -170,7 +172,7 @@ public final class ReplicaProgress {
     }
   }
 
-  /** Whether the leader could not read the records for the last fetch. Any thread. */
+  /** What {@link #noteBlocked} said of the last fetch. Any thread. */
   @Internal
   public boolean isBlocked() {
     return blocked;
