@@ -322,6 +322,8 @@ final class SimulatedCluster implements AutoCloseable {
           .forEach(log -> unknown.add(node.id + ": " + log.id()));
       node.setAsideLogs().stream()
           .filter(log -> !topics.isKept(log.id().topicId()))
+          // A limit in docs/reference/files.md: the first bytes of a new log can outlast its id.
+          .filter(log -> log.hasName() || !node.hasLostPower)
           .forEach(log -> unknown.add(node.id + ": " + log));
     }
     return unknown;

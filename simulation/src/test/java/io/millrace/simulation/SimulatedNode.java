@@ -95,6 +95,8 @@ final class SimulatedNode {
   /** Whether, like 1.1.0, this node neither sends nor reads how far tombstones were removed. */
   boolean ignoresRemovals;
 
+  boolean hasLostPower;
+
   /** Whether this leader or its follower ignores removals. */
   boolean hidesRemovalsFrom(int follower) {
     return ignoresRemovals || Objects.requireNonNull(others.get(follower)).ignoresRemovals;
@@ -382,6 +384,7 @@ final class SimulatedNode {
     serviceEnds.clear();
     if (powerLoss) {
       disk.crash(random);
+      hasLostPower = true;
     } else {
       disk.kill();
     }
