@@ -118,6 +118,18 @@ final class LogDamageTest {
   }
 
   @Test
+  void missingDirectoryAndCheckpoint_isDamage_evenIfNoRecordWasKnownToBeCommitted()
+      throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.append("a");
+    stop(fixture);
+    fixture.disk.delete("orders-3");
+    fixture.disk.delete(LogDirectory.CHECKPOINT_FILE);
+
+    assertThatThrownBy(fixture::reopen).hasMessageContaining("the directory is missing");
+  }
+
+  @Test
   void missingLog_isForgottenOnceItBelongsToNoReplicaOfThisBroker() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);

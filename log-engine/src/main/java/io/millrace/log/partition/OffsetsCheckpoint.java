@@ -120,16 +120,21 @@ public final class OffsetsCheckpoint {
   /**
    * The log starts and high watermarks in the copy, by directory name. Each log counts as flushed
    * up to its high watermark. The rest is left out, because nothing confirms that the copy is
-   * current: an old size, or an end that was truncated since, would look like damage.
+   * current: an old size, or an end that was truncated since, would look like damage. No truncation
+   * removes a directory, so a missing one keeps its flushed end: a follower's records can be
+   * committed before it knows that.
    */
   public Map<String, Entry> readCopy() throws IOException {
     Map<String, Entry> entries = read(COPY);
     if (entries == null) {
       return Map.of();
     }
-    entries.replaceAll(
-        (name, old) ->
-            new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1));
+    for (Map.Entry<String, Entry> named : entries.entrySet()) {
+      Entry old = named.getValue();
+      Entry safe =
+          new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1);
+      named.setValue(storage.exists(named.getKey()) ? safe : safe.flushedTo(old.recoveryPoint()));
+    }
     return entries;
   }
 
