@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.storage.AtomicFile;
 import io.millrace.protocol.Uuid;
 import io.millrace.testing.Seeds;
 import java.io.IOException;
@@ -371,6 +372,25 @@ class KeptLogTest {
 
     assertThatThrownBy(() -> open(fixture, renamed)).isInstanceOf(LogStorageException.class);
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(renamed);
+  }
+
+  @Test
+  void checkpointFromBeforeAnUndeleteUnderAnotherName_missesNoLog() throws IOException {
+    LogFixture fixture = written();
+    fixture.stopAndReopen();
+    byte[] old = AtomicFile.read(fixture.disk, LogDirectory.CHECKPOINT_FILE);
+    var renamed = new TopicPartitionId(ID.topicId(), "renamed", ID.partition());
+    keep(fixture);
+    open(fixture, renamed);
+    fixture.manager.shutdown();
+    fixture.run();
+
+    AtomicFile.write(fixture.disk, "", LogDirectory.CHECKPOINT_FILE, old);
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.unopenedLogs()).isEmpty();
+    open(fixture, renamed);
+    assertThat(fixture.log.logEndOffset()).isEqualTo(3);
   }
 
   @Test
