@@ -117,16 +117,19 @@ final class LogDamageTest {
     assertThat(fixture.log.logEndOffset()).isZero();
   }
 
-  @Test
-  void missingDirectoryAndCheckpoint_isDamage_evenIfNoRecordWasKnownToBeCommitted()
+  @ParameterizedTest
+  @ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log"})
+  void missingLogAndCheckpoint_isDamage_evenIfNoRecordWasKnownToBeCommitted(String path)
       throws IOException {
     LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     stop(fixture);
-    fixture.disk.delete("orders-3");
+    fixture.disk.delete(path);
     fixture.disk.delete(LogDirectory.CHECKPOINT_FILE);
 
-    assertThatThrownBy(fixture::reopen).hasMessageContaining("the directory is missing");
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
   }
 
   @Test

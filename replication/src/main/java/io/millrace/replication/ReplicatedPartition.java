@@ -412,7 +412,7 @@ public final class ReplicatedPartition {
       return reads.startAgain(held, ErrorCode.OFFSET_OUT_OF_RANGE, log.logStartOffset());
     }
     if (replica != null) {
-      // A follower that has lost committed records must not replace this leader.
+      // A follower that is known to lack committed records is no reason to step down.
       replica.noteBlocked(
           result.error() == ErrorCode.KAFKA_STORAGE_ERROR
               && request.fetchOffset() >= log.highWatermark());

@@ -3,6 +3,7 @@ package io.millrace.log.partition;
 import io.millrace.api.Internal;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
@@ -121,7 +122,7 @@ public final class OffsetsCheckpoint {
    * The log starts and high watermarks in the copy, by directory name. Each log counts as flushed
    * up to its high watermark. The rest is left out, because nothing confirms that the copy is
    * current: an old size, or an end that was truncated since, would look like damage. No truncation
-   * removes a directory, so a missing one keeps its flushed end: a follower's records can be
+   * removes every segment, so a log without any keeps its flushed end: a follower's records can be
    * committed before it knows that.
    */
   public Map<String, Entry> readCopy() throws IOException {
@@ -129,13 +130,20 @@ public final class OffsetsCheckpoint {
     if (entries == null) {
       return Map.of();
     }
-    for (Map.Entry<String, Entry> named : entries.entrySet()) {
-      Entry old = named.getValue();
-      Entry safe =
-          new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1);
-      named.setValue(storage.exists(named.getKey()) ? safe : safe.flushedTo(old.recoveryPoint()));
-    }
+    entries.replaceAll(
+        (name, old) ->
+            new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1)
+                .flushedTo(lacksSegments(name) ? old.recoveryPoint() : 0));
     return entries;
+  }
+
+  private boolean lacksSegments(String directory) {
+    try {
+      return !storage.exists(directory)
+          || storage.list(directory).stream().noneMatch(file -> file.endsWith(SegmentFiles.LOG));
+    } catch (IOException e) {
+      return false; // opening the log reports it
+    }
   }
 
   /**
