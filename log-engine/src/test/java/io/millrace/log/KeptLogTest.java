@@ -14,6 +14,7 @@ import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -378,7 +379,8 @@ class KeptLogTest {
   void checkpointFromBeforeAnUndeleteUnderAnotherName_missesNoLog() throws IOException {
     LogFixture fixture = written();
     fixture.stopAndReopen();
-    byte[] old = AtomicFile.read(fixture.disk, LogDirectory.CHECKPOINT_FILE);
+    byte[] old =
+        Objects.requireNonNull(AtomicFile.read(fixture.disk, LogDirectory.CHECKPOINT_FILE));
     var renamed = new TopicPartitionId(ID.topicId(), "renamed", ID.partition());
     keep(fixture);
     open(fixture, renamed);
