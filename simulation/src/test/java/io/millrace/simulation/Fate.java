@@ -220,7 +220,7 @@ final class Fate {
   }
 
   private boolean isWell(int id, TopicImage topic, PartitionImage state) {
-    return logOf(id, topic.id(), state.partition()) != null;
+    return !cluster.node(id).hasFailingDisk() && logOf(id, topic.id(), state.partition()) != null;
   }
 
   /** Until a node has registered again, a proposal from before its crash can still add it. */

@@ -96,6 +96,7 @@ final class SimulatedNode {
   boolean ignoresRemovals;
 
   boolean hasLostPower;
+  private boolean hasFailingDisk;
 
   /** Whether this leader or its follower ignores removals. */
   boolean hidesRemovalsFrom(int follower) {
@@ -239,6 +240,7 @@ final class SimulatedNode {
   }
 
   void failDisk(DiskFault fault) {
+    hasFailingDisk = true;
     switch (fault) {
       case WRITES_FAIL -> disk.failWrites(true);
       case FLUSHES_FAIL -> disk.failForces(true);
@@ -248,9 +250,15 @@ final class SimulatedNode {
 
   /** The disk works again; what the broker took out of service may need a restart. */
   void repairDisk() {
+    hasFailingDisk = false;
     disk.failWrites(false);
     disk.failForces(false);
     disk.limitBytes(Long.MAX_VALUE);
+  }
+
+  /** The broker notices the fault only at its next write. */
+  boolean hasFailingDisk() {
+    return hasFailingDisk;
   }
 
   /** Whether the disk is out of service and only a restart brings it back. */
