@@ -517,6 +517,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    * in-sync or eligible replica keeps its records and asks again: it may be elected next.
    */
   private void restartAt(long leadersLogStart) {
+    if (isCandidate() && endsInAFutureEpoch()) {
+      giveUp(
+          "this log has leader epoch "
+              + log.latestEpoch()
+              + ", but the partition has reached only "
+              + leaderEpoch
+              + ". Its last batch is damaged");
+      return;
+    }
     if (isCandidate() && leadersLogStart < appendedEnd) {
       refuse(
           "leader "
@@ -536,6 +545,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch);
     log.truncateFullyAndStartAt(leadersLogStart);
     appendedEnd = log.logEndOffset();
+  }
+
+  /**
+   * No checksum covers the epoch of a batch, and no leader can continue a log with a wrong one.
+   * Committed records of a future epoch mean that the metadata have gone back, and must stay.
+   */
+  private boolean endsInAFutureEpoch() {
+    return log.latestEpoch() > leaderEpoch
+        && log.endOffsetForEpoch(leaderEpoch).endOffset() >= log.highWatermark();
   }
 
   /** Continues after the uploaded records instead of copying them. */

@@ -431,6 +431,23 @@ class FollowerPartitionTest {
     assertKeepsRecordsWhenOutOfRange();
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false"})
+  void outOfRangeWithAFutureEpoch_isDamage_unlessThatBatchIsCommitted(
+      long highWatermark, boolean isDamaged) {
+    FetchTarget target = follow(2, 3, 0);
+    target.take(data(batch(0, 3, "a"), 1), listener);
+    node.runAll();
+    target.take(data(batch(1, 3 + 256, "b"), highWatermark), listener);
+    node.runAll();
+
+    target.take(new FetchedData(last(), MemoryRecords.EMPTY, -1, 0, null, true), listener);
+    node.runAll();
+
+    assertThat(node.log.damage() != null).isEqualTo(isDamaged);
+    assertThat(node.log.logEndOffset()).isEqualTo(2);
+  }
+
   private void assertKeepsRecordsWhenOutOfRange() {
     FetchTarget target = Objects.requireNonNull(node.following);
     target.start(listener);

@@ -4,7 +4,6 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.SetAsideLog;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -323,12 +322,7 @@ final class SimulatedCluster implements AutoCloseable {
           .forEach(log -> unknown.add(node.id + ": " + log.id()));
       node.setAsideLogs().stream()
           .filter(log -> !topics.isKept(log.id().topicId()))
-          // A limit in docs/reference/files.md: the first bytes of a new log can outlast its id.
-          .filter(
-              log ->
-                  log.hasName()
-                      || log.reason() != SetAsideLog.Reason.SUPERSEDED
-                      || !node.hasLostPower)
+          .filter(log -> !node.hasReasonToKeep(log))
           .forEach(log -> unknown.add(node.id + ": " + log));
     }
     return unknown;

@@ -95,7 +95,8 @@ final class SimulatedNode {
   /** Whether, like 1.1.0, this node neither sends nor reads how far tombstones were removed. */
   boolean ignoresRemovals;
 
-  boolean hasLostPower;
+  private boolean hasLostPower;
+  private boolean hasFlippedBit;
   private boolean hasFailingDisk;
 
   /** Whether this leader or its follower ignores removals. */
@@ -254,6 +255,15 @@ final class SimulatedNode {
     disk.failWrites(false);
     disk.failForces(false);
     disk.limitBytes(Long.MAX_VALUE);
+  }
+
+  /**
+   * Whether a fault explains a log that is aside. The first bytes of a new log can outlast its id,
+   * and a flipped epoch makes a log that was moved away look newer than the metadata.
+   */
+  boolean hasReasonToKeep(SetAsideLog log) {
+    return log.reason() == SetAsideLog.Reason.SUPERSEDED
+        && (log.hasName() ? hasFlippedBit : hasLostPower);
   }
 
   /** The broker notices the fault only at its next write. */
@@ -448,6 +458,7 @@ final class SimulatedNode {
       }
       long position = random.nextLong(size);
       disk.corrupt(file, position);
+      hasFlippedBit = true;
       return "flip a bit of " + file + " at " + position + " of " + size;
     } catch (IOException e) {
       throw new AssertionError(e);
