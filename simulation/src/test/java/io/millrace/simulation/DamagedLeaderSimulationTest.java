@@ -25,7 +25,7 @@ class DamagedLeaderSimulationTest {
   private static final int BATCHES = 60;
 
   @Test
-  void damageInUncommittedRecords_electsTheEligibleReplica_whenThatHasAllBeforeTheDamage() {
+  void damageInUncommittedRecords_electsTheEligibleReplica_afterItHasCopiedTheIntactOnes() {
     run(
         story -> {
           long damaged = story.damageOneOf(BATCHES + BATCHES / 2, 2 * BATCHES);

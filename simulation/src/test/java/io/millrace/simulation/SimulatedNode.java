@@ -258,8 +258,8 @@ final class SimulatedNode {
   }
 
   /**
-   * Whether a fault explains a log that is aside. The first bytes of a new log can outlast its id,
-   * and a flipped epoch makes a log that was moved away look newer than the metadata.
+   * Whether a fault explains why a log was set aside. A power cut can leave a new log without its
+   * id, and a flipped epoch makes a log that was moved away look newer than the metadata.
    */
   boolean hasReasonToKeep(SetAsideLog log) {
     return log.reason() == SetAsideLog.Reason.SUPERSEDED

@@ -121,9 +121,9 @@ public final class OffsetsCheckpoint {
   /**
    * The log starts and high watermarks in the copy, by directory name. Each log counts as flushed
    * up to its high watermark. The rest is left out, because nothing confirms that the copy is
-   * current: an old size, or an end that was truncated since, would look like damage. No truncation
-   * removes every segment, so a log without any keeps its flushed end: a follower's records can be
-   * committed before it knows that.
+   * current: an old size, or an end that was truncated since, would look like damage. A log without
+   * any segment keeps its flushed end, so that the loss is noticed. Its high watermark is not
+   * enough, because a follower learns of a commit late.
    */
   public Map<String, Entry> readCopy() throws IOException {
     Map<String, Entry> entries = read(COPY);

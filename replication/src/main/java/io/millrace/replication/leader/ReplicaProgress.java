@@ -172,7 +172,7 @@ public final class ReplicaProgress {
     }
   }
 
-  /** What {@link #noteBlocked} said of the last fetch. Any thread. */
+  /** Whether the last fetch was blocked; see {@link #noteBlocked}. Any thread. */
   @Internal
   public boolean isBlocked() {
     return blocked;
