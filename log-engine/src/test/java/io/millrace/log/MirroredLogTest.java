@@ -95,6 +95,21 @@ class MirroredLogTest {
     assertThat(fixture.append(batch(0, 1))).isInstanceOf(AppendResult.Appended.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void truncatedBatchOfAForgottenProducer_leavesItForgotten(boolean hasLearnedTheHorizon) {
+    LogFixture fixture = new LogFixture();
+    mirror(fixture, batch(0, 39));
+    fixture.append("without a producer");
+    mirror(fixture, batch(2, 63));
+    fixture.log.followProducerHorizon(hasLearnedTheHorizon ? 1 : 0);
+
+    fixture.log.truncateTo(2);
+    fixture.log.forgetProducersBefore(1);
+
+    assertThat(fixture.log.producers()).as("producers that would refuse sequence 63").isEmpty();
+  }
+
   @Test
   void truncatedReset_bringsTheProducersBack() {
     LogFixture fixture = new LogFixture();

@@ -115,13 +115,12 @@ final class ProducerEntry {
   }
 
   void remember(Sent sent) {
-    // Compaction or producer expiry on the leader can leave a gap. The batches in it are uncertain.
+    // After a gap, the leader does not remember the earlier batches: they are compacted, or it had
+    // forgotten the producer. Their sequences may be used again.
     if (batches.isEmpty() || sent.baseSequence() != ((lastSequence() + 1) & Integer.MAX_VALUE)) {
       hasAllSequences = sent.baseSequence() == 0;
       firstSequence = sent.baseSequence();
-      if (hasAllSequences) {
-        batches.clear(); // the leader had forgotten them, and their sequences will be used again
-      }
+      batches.clear();
     }
     if (batches.size() == BATCHES_KEPT) {
       batches.removeFirst();
