@@ -142,6 +142,7 @@ final class FetchService {
             .highWatermark(result.highWatermark())
             .lastStableOffset(result.lastStableOffset())
             .logStartOffset(result.logStartOffset())
+            .producerHorizon(partition.log().producerHorizon())
             .removedTombstonesEnd(
                 node.hidesRemovalsFrom(request.replicaState().replicaId())
                     ? -1
