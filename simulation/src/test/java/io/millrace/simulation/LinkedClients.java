@@ -28,6 +28,9 @@ final class LinkedClients {
   private static final long MAX_PAUSE_NANOS = 700_000_000;
   private static final int KEYS = 5;
 
+  /** A batch of so many records fits into a simulated segment. */
+  private static final int MAX_POLL_RECORDS = 200;
+
   private final LinkModel model;
   private final SplittableRandom random;
   private final EventLoop loop;
@@ -127,6 +130,9 @@ final class LinkedClients {
     if (taken.isEmpty()) {
       next.run();
       return;
+    }
+    while (taken.size() > MAX_POLL_RECORDS) {
+      taken = taken.headMap(taken.lastKey(), false);
     }
     var processed = new OffsetAndMetadata(taken.lastKey() + 1, 0, "");
     producer.send(
