@@ -132,6 +132,23 @@ final class LogDamageTest {
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
   }
 
+  /** A start that finds no segment creates an empty one, and may be killed before it notes that. */
+  @Test
+  void emptySegmentAndMissingCheckpoint_isDamage_evenIfNoRecordWasKnownToBeCommitted()
+      throws IOException {
+    String segment = "orders-3/00000000000000000000.log";
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.append("a");
+    stop(fixture);
+    fixture.disk.delete(segment);
+    fixture.disk.open(segment, true).close();
+    fixture.disk.delete(LogDirectory.CHECKPOINT_FILE);
+
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
+  }
+
   @Test
   void missingLog_isForgottenOnceItBelongsToNoReplicaOfThisBroker() throws IOException {
     LogFixture fixture = eight();

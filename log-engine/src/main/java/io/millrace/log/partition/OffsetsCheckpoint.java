@@ -3,7 +3,6 @@ package io.millrace.log.partition;
 import io.millrace.api.Internal;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.TopicPartitionId;
-import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
@@ -122,7 +121,7 @@ public final class OffsetsCheckpoint {
    * The log starts and high watermarks in the copy, by directory name. Each log counts as flushed
    * up to its high watermark. The rest is left out, because nothing confirms that the copy is
    * current: an old size, or an end that was truncated since, would look like damage. A log without
-   * any segment keeps its flushed end, so that the loss is noticed. Its high watermark is not
+   * any record keeps its flushed end, so that the loss is noticed. Its high watermark is not
    * enough, because a follower learns of a commit late.
    */
   public Map<String, Entry> readCopy() throws IOException {
@@ -133,14 +132,13 @@ public final class OffsetsCheckpoint {
     entries.replaceAll(
         (name, old) ->
             new Entry(old.id(), old.highWatermark(), old.highWatermark(), old.logStart(), 0, -1)
-                .flushedTo(lacksSegments(name) ? old.recoveryPoint() : 0));
+                .flushedTo(lacksRecords(name) ? old.recoveryPoint() : 0));
     return entries;
   }
 
-  private boolean lacksSegments(String directory) {
+  private boolean lacksRecords(String directory) {
     try {
-      return !storage.exists(directory)
-          || storage.list(directory).stream().noneMatch(file -> file.endsWith(SegmentFiles.LOG));
+      return !storage.exists(directory) || !LogRecovery.hasRecords(storage, directory);
     } catch (IOException e) {
       return false; // opening the log reports it
     }
