@@ -76,7 +76,18 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
 
   private @Nullable Slowness findExcess(Limit limit, int rounds) {
     Slowness answers = excess(Slowness.Cause.SLOW_ANSWERS, limit, rounds);
-    return answers != null ? answers : excess(Slowness.Cause.SLOW_DISK, limit, rounds);
+    if (answers != null) {
+      return answers;
+    }
+    // A flush that never ends can reach this limit before it counts as a stall. The cause matters,
+    // because only a broker with a hung disk disconnects the clients that wait for the disk.
+    Slowness disk = excess(Slowness.Cause.SLOW_DISK, limit, rounds);
+    return disk != null && broker.hungNanos() >= SILENT_ROUNDS * BrokerDelays.ROUND_NANOS
+        ? slowness(
+            Slowness.Cause.HUNG_DISK,
+            broker.hungNanos(),
+            usual(Slowness.Cause.HUNG_DISK, 100, rounds))
+        : disk;
   }
 
   private @Nullable Slowness excess(Slowness.Cause cause, Limit limit, int rounds) {

@@ -10,6 +10,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlownessRuleTest {
   private static final long MILLI = 1_000_000;
@@ -63,6 +65,19 @@ class SlownessRuleTest {
     busy.answered(MILLI, new DiskDelay("/data", DiskDelay.IDLE, 3_000 * MILLI));
     assertThat(rule(busy, FAST).find())
         .isEqualTo(new Slowness(Slowness.Cause.HUNG_DISK, 3_000, 0, "/data"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {10, 60, 200})
+  void diskThatHangsBesideBusyOnes_isFirstFoundAsHung(long millisAtFirstProbe) {
+    BrokerDelays disk = flushing(1, 1);
+    var rule = new SlownessRule(disk, List.of(flushing(1, 1), flushing(1, 1)));
+
+    for (long millis = millisAtFirstProbe; rule.find() == null && millis < 5_000; millis += 210) {
+      disk.answered(MILLI, new DiskDelay("/data", DiskDelay.IDLE, millis * MILLI));
+    }
+
+    assertThat(rule.find()).extracting(Slowness::cause).isEqualTo(Slowness.Cause.HUNG_DISK);
   }
 
   @Test
