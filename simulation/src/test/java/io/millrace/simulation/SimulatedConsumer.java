@@ -26,7 +26,8 @@ final class SimulatedConsumer {
   /**
    * @param end the partition's end, -1 when it was not told
    */
-  private record Answer(ErrorCode error, MemoryRecords records, long end, long nanos) {}
+  private record Answer(
+      ErrorCode error, int leaderEpoch, MemoryRecords records, long end, long nanos) {}
 
   private final SimulatedCluster cluster;
   private final EventLoop loop;
@@ -34,6 +35,7 @@ final class SimulatedConsumer {
   private final int partition;
   private Uuid topicId = Uuid.ZERO;
   private long position;
+  private int lastBatchEpoch = -1;
 
   SimulatedConsumer(SimulatedCluster cluster, int partition) {
     this.cluster = cluster;
@@ -70,7 +72,7 @@ final class SimulatedConsumer {
     ReplicatedPartition replica = cluster.replica(route.leader(), route.topicId(), partition);
     if (replica == null) {
       return CompletableFuture.completedFuture(
-          new Answer(ErrorCode.NOT_LEADER_OR_FOLLOWER, MemoryRecords.EMPTY, -1, 0));
+          new Answer(ErrorCode.NOT_LEADER_OR_FOLLOWER, -1, MemoryRecords.EMPTY, -1, 0));
     }
     if (replica.records().isRemote(position)) {
       replica.load(position, 5_000); // a later fetch gets the records
@@ -84,6 +86,7 @@ final class SimulatedConsumer {
     return CompletableFuture.completedFuture(
         new Answer(
             result.error(),
+            result.leaderEpoch(),
             Invariants.inMemory(result.records()),
             end.error() == ErrorCode.NONE ? end.offset() : -1,
             cluster.network().nowNanos()));
@@ -93,7 +96,9 @@ final class SimulatedConsumer {
     if (answer == null) {
       return;
     }
-    if (answer.error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+    // A replaced leader lacks its successor's records. How long it may answer is checked below.
+    boolean isReplaced = position > 0 && answer.leaderEpoch < lastBatchEpoch;
+    if (answer.error == ErrorCode.OFFSET_OUT_OF_RANGE && !isReplaced) {
       throw Invariants.violated(
           "committedRecordNeverUnread",
           "partition " + partition + " has no offset " + position + " any more");
@@ -106,6 +111,7 @@ final class SimulatedConsumer {
     for (RecordBatch batch : answer.records.batches()) {
       cluster.invariants().read(new Invariants.Place(readFrom, partition), batch);
       position = batch.nextOffset();
+      lastBatchEpoch = batch.partitionLeaderEpoch();
     }
     if (random.nextInt(100) == 0) {
       position = 0;
