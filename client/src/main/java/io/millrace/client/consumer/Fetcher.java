@@ -400,7 +400,11 @@ final class Fetcher {
         takeRecords(target, records, data);
       }
     } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      positionLost(target, data);
+      if (mayBeReplaced(askedWith.leaderEpochOf(partition), target)) {
+        tryLater(target);
+      } else {
+        positionLost(target, data);
+      }
     } else if (error.isRetriable()) {
       LOG.debug("fetch refused partition={} error={}", partition, error);
       tryLater(target);
@@ -461,6 +465,18 @@ final class Fetcher {
     events.put(
         new FetchEvent.Fetched(
             target.partition, target.generation, records, FetchMessages.aborted(data)));
+  }
+
+  /**
+   * Whether a leader is older than the committed position. A replaced leader answers for a few
+   * seconds, and lacks its successor's records. The doubt must end, because a commit can name any
+   * epoch.
+   */
+  private boolean mayBeReplaced(int leaderEpoch, FetchTarget target) {
+    long waitedNanos = cluster.clock().monotonicNanos() - target.fetchedNanos;
+    return 0 <= leaderEpoch
+        && leaderEpoch < target.lastEpoch
+        && waitedNanos < config.client().requestTimeout().toNanos();
   }
 
   private void positionLost(FetchTarget target, PartitionData data) {

@@ -7,6 +7,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
 import io.millrace.client.simulated.FakeBrokers;
+import io.millrace.client.simulated.FakeGroup;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
@@ -78,6 +79,31 @@ class ClusterChangesTest {
     brokers.produce(5);
 
     assertThat(read(consumer, 5)).hasSize(15).startsWith(0L);
+  }
+
+  /** A consumer that continues at offset 12 of epoch 4, while the leader of epoch 3 ends at 10. */
+  private Consumer<String, String> aheadOfItsLeader() {
+    brokers.produce(10);
+    brokers.group.offsets.put(0, new FakeGroup.Committed(12, 4, ""));
+    Consumer<String, String> consumer = harness.member(builder -> builder).consumer();
+    consumer.assign(List.of(GroupHarness.partition(0)));
+    return consumer;
+  }
+
+  @Test
+  void committedOffsetThatAReplacedLeaderLacks_isKept() {
+    Consumer<String, String> consumer = aheadOfItsLeader();
+    assertThat(read(consumer, 3)).isEmpty();
+
+    brokers.leader = 1;
+    brokers.produce(5);
+
+    assertThat(read(consumer, 5)).containsExactly(12L, 13L, 14L);
+  }
+
+  @Test
+  void committedOffsetOfAnEpochThatNeverComes_isReset() {
+    assertThat(read(aheadOfItsLeader(), 10)).hasSize(10).startsWith(0L);
   }
 
   @Test
