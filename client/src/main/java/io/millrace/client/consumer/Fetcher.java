@@ -468,9 +468,9 @@ final class Fetcher {
   }
 
   /**
-   * Whether a leader is older than the committed position. A replaced leader answers for a few
-   * seconds, and lacks its successor's records. The doubt must end, because a commit can name any
-   * epoch.
+   * Whether the leader's epoch is lower than that of the committed offset. A replaced leader keeps
+   * answering for a few seconds, without its successor's records. This holds only until a timeout,
+   * because a commit can name an epoch that never comes.
    */
   private boolean mayBeReplaced(int leaderEpoch, FetchTarget target) {
     long waitedNanos = cluster.clock().monotonicNanos() - target.fetchedNanos;
