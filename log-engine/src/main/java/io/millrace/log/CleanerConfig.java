@@ -1,7 +1,9 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * A node's settings for compaction, named as in Kafka.
@@ -13,13 +15,15 @@ import java.util.function.IntSupplier;
  *     cleanings together; can change at run time
  * @param backoffMs {@code log.cleaner.backoff.ms}: how long to wait when there is nothing to clean
  * @param activeThreads how many of the cleaner loops may begin a cleaning; can change at run time
+ * @param room the heap that the node can spare for keys now
  */
 public record CleanerConfig(
     int threads,
     long dedupeBufferBytes,
     DoubleSupplier ioMaxBytesPerSecond,
     long backoffMs,
-    IntSupplier activeThreads) {
+    IntSupplier activeThreads,
+    @Internal LongSupplier room) {
 
   public static final CleanerConfig DEFAULT =
       new CleanerConfig(1, 128L << 20, Double.MAX_VALUE, 15_000);
@@ -32,6 +36,22 @@ public record CleanerConfig(
         dedupeBufferBytes,
         "at least 1024 for each of " + threads + " threads");
     LogConfig.require(backoffMs >= 1, "log.cleaner.backoff.ms", backoffMs, "at least 1");
+  }
+
+  /** With a buffer that always has its full size. */
+  public CleanerConfig(
+      int threads,
+      long dedupeBufferBytes,
+      DoubleSupplier ioMaxBytesPerSecond,
+      long backoffMs,
+      IntSupplier activeThreads) {
+    this(
+        threads,
+        dedupeBufferBytes,
+        ioMaxBytesPerSecond,
+        backoffMs,
+        activeThreads,
+        () -> Long.MAX_VALUE);
   }
 
   /** With a fixed number of threads. */
@@ -48,11 +68,20 @@ public record CleanerConfig(
 
   /** The same with another limit of bytes per second. */
   public CleanerConfig withIoMax(DoubleSupplier bytesPerSecond) {
-    return new CleanerConfig(threads, dedupeBufferBytes, bytesPerSecond, backoffMs, activeThreads);
+    return new CleanerConfig(
+        threads, dedupeBufferBytes, bytesPerSecond, backoffMs, activeThreads, room);
   }
 
   /** The same with a number of threads that can change. */
   public CleanerConfig withThreads(IntSupplier active) {
-    return new CleanerConfig(threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, active);
+    return new CleanerConfig(
+        threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, active, room);
+  }
+
+  /** The same with a buffer that shrinks when the heap is needed for other things. */
+  @Internal
+  public CleanerConfig withRoom(LongSupplier bytes) {
+    return new CleanerConfig(
+        threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, activeThreads, bytes);
   }
 }

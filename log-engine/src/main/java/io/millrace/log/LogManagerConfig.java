@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.memory.MemoryPlan;
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.ReadMemory;
 
 /**
@@ -31,7 +33,7 @@ public record LogManagerConfig(
   public static final LogManagerConfig DEFAULT =
       new LogManagerConfig(
           LogConfig.DEFAULT,
-          Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8),
+          Math.min(MemoryPlan.MAX_TAIL_BYTES_PER_DISK, MemoryShare.TAILS.bytes()),
           ProducerExpiration.DEFAULT,
           300_000L,
           5_000L,

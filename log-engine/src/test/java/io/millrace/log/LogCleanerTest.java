@@ -11,7 +11,9 @@ import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.simulated.Batches;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.RecordBatchBuilder;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When the cleaner works on a log, and how it handles failures. */
@@ -193,6 +195,32 @@ final class LogCleanerTest {
 
     // then: about 10,000 bytes are read or written before the last swap
     assertThat(fixture.clock.wallMillis() - start).isBetween(4_000L, 30_000L);
+  }
+
+  @Test
+  void batchWithMoreKeysThanTheHeapCanSpare_isCleanedOnceThereIsRoom() {
+    // given
+    var room = new AtomicLong(1024);
+    LogFixture fixture = CompactedLog.open();
+    fixture.configure(
+        ProducerExpiration.DEFAULT, fixture.managerConfig.cleaner().withRoom(room::get), 0);
+    fixture.reopen();
+    var batch = new RecordBatchBuilder(1 << 20);
+    for (int i = 0; i < 50; i++) {
+      batch.append(fixture.clock.wallMillis(), new byte[1], new byte[1]);
+    }
+    fixture.append(batch.build());
+    seal(fixture);
+    clean(fixture);
+    assertThat(fixture.manager.cleanerStats().cleanings()).isZero();
+
+    // when
+    room.set(1 << 20);
+    fixture.clock.advanceMillis(600_000);
+    clean(fixture);
+
+    // then
+    assertThat(CompactedLog.offsets(fixture)).startsWith(49L);
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class DurableFiles {
             StandardOpenOption.WRITE)) {
       ByteBuffer buffer = ByteBuffer.wrap(content);
       while (buffer.hasRemaining()) {
-        channel.write(buffer);
+        HeapTransfers.write(channel, buffer, buffer.position());
       }
       channel.force(true);
     }

@@ -108,7 +108,8 @@ final class BrokerRuntime {
         new BrokerDialer(
             nodeId, config.listeners().interBroker(), metadata::image, network, security);
     BrokerFetchers fetchers =
-        new BrokerFetchers(brokers, config.replication().fetch().requestTimeout());
+        new BrokerFetchers(
+            brokers, config.replication().fetch().requestTimeout(), node.memory().replicaFetches());
     ReplicaContext context = ReplicationSetup.context(node, metadata, settings);
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");

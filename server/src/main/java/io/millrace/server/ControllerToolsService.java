@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
@@ -35,7 +36,7 @@ final class ControllerToolsService implements NodeService {
   private static final int MAX_CONNECTIONS = 100;
   private static final int MAX_REQUEST_BYTES = 1 << 20;
   private static final int MAX_QUEUED_REQUESTS = 10;
-  private static final long MAX_QUEUED_BYTES = 8 << 20;
+  private static final long MAX_QUEUED_BYTES = MemoryPlan.TOOL_REQUEST_BYTES;
 
   private final NodeContext context;
   private final NodeSecurity security;

@@ -9,6 +9,7 @@ import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.measure.MeteredRequests;
+import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
@@ -59,11 +60,12 @@ final class ListenerService implements NodeService {
     NettyServer server =
         new NettyServer(
             context.nodeId(),
-            context.config().network(),
+            context.config().network().withMaxQueuedBytes(context.memory().requests()),
             processor,
             logins,
             context.metrics(),
-            context.clock());
+            context.clock(),
+            new HeapBudgets(context.metrics(), context.memory()));
     netty = server;
     context.onStartNotice(server::explainStart);
     List<Endpoint> endpoints = new ArrayList<>();

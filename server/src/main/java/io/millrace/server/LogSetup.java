@@ -14,6 +14,7 @@ import io.millrace.log.ProducerExpiration;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.storage.FileLogStorage;
 import io.millrace.log.storage.FlushTimer;
+import io.millrace.memory.MemoryPlan;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
@@ -49,7 +50,7 @@ final class LogSetup {
     Loops loops = node.loops();
     Clock clock = node.environment().clock();
     List<Path> directories = dataDirectories.paths();
-    LogManagerConfig logConfig = logConfig(config, settings, changeable, budgets);
+    LogManagerConfig logConfig = logConfig(config, node.memory(), settings, changeable, budgets);
     EventLoop scrubber =
         config.storage().scrubBytesPerSecond() > 0 ? loops.start("scrubber") : null;
     List<EventLoop> cleaners = new ArrayList<>();
@@ -96,11 +97,15 @@ final class LogSetup {
   }
 
   private static LogManagerConfig logConfig(
-      NodeConfig config, TopicSettings settings, BrokerSettings changeable, HeapBudgets budgets) {
+      NodeConfig config,
+      MemoryPlan memory,
+      TopicSettings settings,
+      BrokerSettings changeable,
+      HeapBudgets budgets) {
     LogManagerConfig defaults = LogManagerConfig.DEFAULT;
     return new LogManagerConfig(
         settings.nodeLogConfig(),
-        defaults.tailCacheBytes(),
+        memory.tailsPerDisk(),
         new ProducerExpiration(
             () -> changeable.get(DynamicBrokerConfigs.PRODUCER_EXPIRATION_MS),
             config.storage().producers().checkIntervalMs(),
@@ -110,6 +115,7 @@ final class LogSetup {
         config
             .storage()
             .cleaner()
+            .withRoom(() -> memory.cleaner(budgets.of(HeapShare.TOTAL).used()))
             .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
         config.storage().scrubBytesPerSecond(),

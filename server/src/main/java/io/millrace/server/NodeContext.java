@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.config.NodeConfig;
@@ -187,6 +188,11 @@ public final class NodeContext {
   @Deprecated
   public void schemaRegistry(LocalRegistry started) {
     parts.add(LocalRegistry.class, started);
+  }
+
+  /** The plan exists before the first service starts. */
+  MemoryPlan memory() {
+    return parts.get(MemoryPlan.class);
   }
 
   Loops loops() {

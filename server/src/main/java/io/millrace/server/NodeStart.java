@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.server.config.Exposure;
 import io.millrace.server.config.NodeConfig;
@@ -33,6 +34,7 @@ final class NodeStart {
     NodeConfig config = context.config();
     config.warnings().forEach(LOG::warn);
     Exposure.warning(config).ifPresent(LOG::warn);
+    context.parts().add(MemoryPlan.class, MemorySetup.plan(config));
     // Before the first step, because that may be recorded in one of them.
     Node.checkDirectories(config);
     ListenerHosts.check(config);

@@ -21,6 +21,7 @@ import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.config.RegistryConfig;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.schemas.LocalRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -46,6 +47,9 @@ public final class RegistryService implements NodeService, LocalRegistry {
   private volatile String url = "";
   private volatile @Nullable RestApi api;
   private @Nullable Store store;
+
+  /** Confined to the thread of the timers. */
+  private long countedBytes;
 
   public RegistryService(NodeContext context, RegistryConfig config) {
     HttpConfig http = HttpConfig.of(context.config());
@@ -104,7 +108,7 @@ public final class RegistryService implements NodeService, LocalRegistry {
     new RegistryHealth(context.nodeId(), opened, capacity).publish(context);
     timers.scheduleWithFixedDelay(
         TaskFailures.reportingUnless(
-            timers::isShutdown, () -> context.running().ifPresent(same -> opened.refresh())),
+            timers::isShutdown, () -> context.running().ifPresent(same -> refresh(opened))),
         0,
         1,
         TimeUnit.SECONDS);
@@ -116,6 +120,14 @@ public final class RegistryService implements NodeService, LocalRegistry {
           reloadMs,
           TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** Schemas count as state, so that other state can use the heap of a registry that is empty. */
+  private void refresh(Store schemas) {
+    schemas.refresh();
+    long bytes = schemas.known().bytes();
+    context.budgets().of(HeapShare.TOTAL).add(bytes - countedBytes);
+    countedBytes = bytes;
   }
 
   @Override

@@ -260,7 +260,7 @@ public final class Compaction {
                 + batch.baseOffset()
                 + " has "
                 + batch.recordCount()
-                + " records, log.cleaner.dedupe.buffer.size lets a thread hold "
+                + " records, log.cleaner.dedupe.buffer.size and the free heap let a thread hold "
                 + latest.limit()
                 + " keys");
       }

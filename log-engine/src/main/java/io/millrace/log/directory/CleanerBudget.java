@@ -30,8 +30,13 @@ final class CleanerBudget {
 
   /** What one cleaning may hold at most. */
   long memoryPerCleaning() {
-    return Math.max(
-        MIN_MEMORY, config.dedupeBufferBytes() / Math.max(1, config.activeThreads().getAsInt()));
+    long bytes = Math.min(config.dedupeBufferBytes(), config.room().getAsLong());
+    return Math.max(MIN_MEMORY, bytes / Math.max(1, config.activeThreads().getAsInt()));
+  }
+
+  /** Whether cleanings get less than the configured memory for now. */
+  boolean isShortOfMemory() {
+    return config.room().getAsLong() < config.dedupeBufferBytes();
   }
 
   boolean takeMemory(long bytes) {

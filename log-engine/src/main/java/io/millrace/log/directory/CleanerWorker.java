@@ -495,7 +495,8 @@ final class CleanerWorker {
     if (!input.log().isServing() || !input.log().isUnchanged(input)) {
       return;
     }
-    boolean forever = cause instanceof CorruptRecordsException;
+    // A batch with too many keys fails like a damaged one, but may fit once the heap has room.
+    boolean forever = cause instanceof CorruptRecordsException && !cleaner.budget.isShortOfMemory();
     long until = forever ? Long.MAX_VALUE : cleaner.clock.wallMillis() + RETRY_MS;
     if (input.log().markUncleanable(String.valueOf(cause.getMessage()), until)) {
       LOG.warn(

@@ -2,6 +2,7 @@ package io.millrace.log.storage;
 
 import io.millrace.protocol.record.FileRecords;
 import io.millrace.protocol.record.Records;
+import io.millrace.storage.HeapTransfers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,7 +45,8 @@ final class ChannelLogFile implements LogFile {
     while (into.hasRemaining()) {
       int bytes;
       try {
-        bytes = channel.read(into, position + total); // ends early before a bad sector
+        // Ends early before a bad sector.
+        bytes = HeapTransfers.read(channel, into, position + total);
       } catch (IOException e) {
         if (total < needed) {
           throw e;
@@ -72,7 +74,7 @@ final class ChannelLogFile implements LogFile {
     long at = position;
     try {
       while (from.hasRemaining()) {
-        at += channel.write(from, at);
+        at += HeapTransfers.write(channel, from, at);
       }
     } catch (IOException e) {
       throw DiskFullException.of(

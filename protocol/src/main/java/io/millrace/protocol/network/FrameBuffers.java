@@ -1,5 +1,6 @@
 package io.millrace.protocol.network;
 
+import io.millrace.memory.MemoryShare;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.List;
  */
 final class FrameBuffers {
   static final FrameBuffers SHARED =
-      new FrameBuffers(Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16));
+      new FrameBuffers(DirectMemory.bytesFor(MemoryShare.FRAME_BUFFERS));
 
   /** Netty's pool serves smaller frames well. */
   private static final int MIN_BYTES = 512 << 10;

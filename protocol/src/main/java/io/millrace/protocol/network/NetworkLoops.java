@@ -3,6 +3,8 @@ package io.millrace.protocol.network;
 import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.memory.MemoryPlan;
+import io.millrace.memory.MemoryShare;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -42,8 +44,8 @@ public final class NetworkLoops implements AutoCloseable {
   public static final ByteBufAllocator ALLOCATOR =
       new PooledByteBufAllocator(
           PooledByteBufAllocator.defaultPreferDirect(),
-          (PooledByteBufAllocator.defaultNumHeapArena() + 3) / 4,
-          (PooledByteBufAllocator.defaultNumDirectArena() + 3) / 4,
+          arenas(MemoryShare.heapBytes(), PooledByteBufAllocator.defaultNumHeapArena()),
+          arenas(DirectMemory.limit(), PooledByteBufAllocator.defaultNumDirectArena()),
           PooledByteBufAllocator.defaultPageSize(),
           PooledByteBufAllocator.defaultMaxOrder(),
           PooledByteBufAllocator.defaultSmallCacheSize(),
@@ -88,6 +90,11 @@ public final class NetworkLoops implements AutoCloseable {
     this.resolver = all.resolver;
     this.lookUps = all.lookUps;
     loops.put(thread, all.loopOf(thread));
+  }
+
+  /** Netty's system properties can lower the number. */
+  private static int arenas(long memory, int ofNetty) {
+    return Math.min(ofNetty, MemoryPlan.arenas(memory, Runtime.getRuntime().availableProcessors()));
   }
 
   /**

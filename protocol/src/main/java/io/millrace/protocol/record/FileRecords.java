@@ -2,6 +2,7 @@ package io.millrace.protocol.record;
 
 import io.millrace.protocol.codec.SharedFileRegion;
 import io.millrace.protocol.codec.WireWriter;
+import io.millrace.storage.HeapTransfers;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ public final class FileRecords implements Records {
     ByteBuffer bytes = ByteBuffer.allocate(sizeInBytes);
     try {
       while (bytes.hasRemaining()) {
-        if (channel.read(bytes, position + bytes.position()) < 0) {
+        if (HeapTransfers.read(channel, bytes, position + bytes.position()) < 0) {
           throw new EOFException(
               "records end at " + (position + bytes.position()) + ", " + bytes + " to read");
         }

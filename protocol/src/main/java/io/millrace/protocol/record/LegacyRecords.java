@@ -1,6 +1,7 @@
 package io.millrace.protocol.record;
 
 import io.millrace.api.Internal;
+import io.millrace.memory.MemoryShare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,8 +27,7 @@ public final class LegacyRecords {
   /** The messages and their converted form are in the heap at the same time. */
   private static final int MAX_DECOMPRESSED_BYTES =
       (int)
-          Math.min(
-              Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, Runtime.getRuntime().maxMemory() / 16);
+          Math.min(Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, MemoryShare.LEGACY_MESSAGES.bytes());
 
   private record Message(
       long offset,

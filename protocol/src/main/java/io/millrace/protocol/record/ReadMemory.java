@@ -1,10 +1,12 @@
 package io.millrace.protocol.record;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.HeapBudget;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The heap for records that a node reads or decompresses for its clients. A reader reserves the
@@ -66,6 +68,7 @@ public final class ReadMemory {
   private final HeapBudget budget;
   private final HeapBudget responses;
   private final long maxLeaseBytes;
+  private final LongSupplier room;
   private final Lane small;
   private final Lane large;
   private final Lane express;
@@ -74,6 +77,16 @@ public final class ReadMemory {
    * @param responses where the records go next; only the smallest reads proceed while it is full
    */
   public ReadMemory(HeapBudget budget, HeapBudget responses, long maxLeaseBytes) {
+    this(budget, responses, maxLeaseBytes, budget::limit);
+  }
+
+  /**
+   * @param room the heap that reads can have now; below the budget's limit, all lanes shrink
+   */
+  @Internal
+  public ReadMemory(
+      HeapBudget budget, HeapBudget responses, long maxLeaseBytes, LongSupplier room) {
+    this.room = room;
     this.budget = budget;
     this.responses = responses;
     this.maxLeaseBytes = maxLeaseBytes;
@@ -111,12 +124,17 @@ public final class ReadMemory {
     boolean hadItsTurn = lease.held > 0 && laneOf(lease, lease.held) == lane;
     long others = hadItsTurn ? lane.used - lease.held : lane.used + lane.wantedBefore(lease);
     boolean fits =
-        (others == 0 || others + bytes <= lane.limit)
+        (others == 0 || others + bytes <= roomIn(lane))
             && (bytes <= STEP_BYTES || responses.hasRoomFor(0));
     if (fits) {
       resize(lease, bytes);
     }
     return fits;
+  }
+
+  private long roomIn(Lane lane) {
+    long now = room.getAsLong();
+    return now >= budget.limit() ? lane.limit : (long) ((double) lane.limit * now / budget.limit());
   }
 
   private synchronized boolean tryInTurn(Lease lease) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.record.ReadMemory.Lease;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,17 @@ final class ReadMemoryTest {
     assertThat(memory.expressLease().tryTake(8 * MB)).isTrue();
     assertThat(memory.expressLease().tryTake(1)).isFalse();
     assertThat(budget.used()).isEqualTo(budget.limit());
+  }
+
+  @Test
+  void heapThatIsFullOfState_admitsFewerReadsAtOnce() {
+    var room = new AtomicLong(8 * MB);
+    var shrinking = new ReadMemory(budget, responses, 60 * MB, room::get);
+
+    assertThat(shrinking.lease().tryTake(8 * MB)).as("a read that is alone").isTrue();
+    assertThat(shrinking.lease().tryTake(8 * MB)).isFalse();
+    room.set(32 * MB);
+    assertThat(shrinking.lease().tryTake(8 * MB)).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.metadata.kv;
 
+import io.millrace.memory.MemoryShare;
 import io.millrace.metadata.kv.proto.KvDelta;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KvHistory {
 
-  static final long MAX_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
+  static final long MAX_BYTES = MemoryShare.METADATA_HISTORY.bytes();
 
   private final int limit;
   private final Deque<KvDelta> deltas = new ArrayDeque<>();

@@ -1,5 +1,7 @@
 package io.millrace.metadata.quorum;
 
+import io.millrace.memory.MemoryPlan;
+import io.millrace.memory.MemoryShare;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,10 +64,11 @@ final class RaftSettings {
     // Otherwise each commit writes a second entry.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // The open segment and the cached ones are on the heap.
-    long segmentBytes = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+    long segmentBytes = MemoryShare.QUORUM_LOG.bytes() / 2;
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
-    RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("5MB"));
+    RaftServerConfigKeys.Log.setWriteBufferSize(
+        properties, SizeInBytes.valueOf(MemoryPlan.QUORUM_WRITE_BUFFER_BYTES));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
         properties, SizeInBytes.valueOf(2 * segmentBytes));

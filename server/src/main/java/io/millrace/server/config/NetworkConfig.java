@@ -1,7 +1,9 @@
 package io.millrace.server.config;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.memory.MemoryShare;
 import java.util.List;
 
 /**
@@ -100,6 +102,21 @@ public record NetworkConfig(
           Integer.MAX_VALUE,
           "Maximum size of a fetch response, in bytes.");
 
+  @Internal
+  public NetworkConfig withMaxQueuedBytes(long bytes) {
+    return new NetworkConfig(
+        networkThreads,
+        maxRequestBytes,
+        idleTimeoutMs,
+        maxQueuedRequestsPerConnection,
+        bytes,
+        sendBufferBytes,
+        receiveBufferBytes,
+        backlog,
+        fetchSessionSlots,
+        maxFetchBytes);
+  }
+
   static List<ConfigKey<?>> keys() {
     return List.of(
         THREADS,
@@ -122,7 +139,7 @@ public record NetworkConfig(
         values.get(MAX_REQUEST),
         Math.max(0, values.get(IDLE)),
         values.get(QUEUED_REQUESTS),
-        queuedBytes > 0 ? queuedBytes : Runtime.getRuntime().maxMemory() / 4,
+        queuedBytes > 0 ? queuedBytes : MemoryShare.REQUESTS.bytes(),
         values.get(SEND_BUFFER),
         values.get(RECEIVE_BUFFER),
         values.get(BACKLOG),

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.memory.MemoryShare;
 import io.millrace.store.BucketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -107,13 +108,16 @@ public record RemoteStorageConfig(
   public static RemoteStorageConfig of(NodeConfig config) {
     ConfigValues values = new ConfigValues(config.settings());
     String url = values.get(URL);
-    long heap = Runtime.getRuntime().maxMemory();
     long cache = values.get(CACHE_BYTES);
     return new RemoteStorageConfig(
         url.isEmpty()
             ? null
             : new BucketAddress(URI.create(url), values.get(ENDPOINT), values.get(REGION)),
-        Math.max(MIN_CACHE_BYTES, cache < 0 ? heap / 8 : Math.min(cache, heap / 4)),
+        Math.max(
+            MIN_CACHE_BYTES,
+            cache < 0
+                ? MemoryShare.REMOTE_CACHE.bytes()
+                : Math.min(cache, MemoryShare.LARGEST_REMOTE_CACHE.bytes())),
         values.get(READ_THREADS),
         values.get(UPLOAD_THREADS),
         values.get(TASK_INTERVAL),

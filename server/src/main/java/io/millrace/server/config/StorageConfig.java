@@ -5,6 +5,7 @@ import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.CleanerConfig;
 import io.millrace.log.JournalConfig;
 import io.millrace.log.ProducerExpiration;
+import io.millrace.memory.MemoryShare;
 import io.millrace.storage.RealPaths;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -199,7 +200,7 @@ public record StorageConfig(
     long wanted = values.get(CLEANER_DEDUPE_BUFFER);
     if (!values.isGiven(CLEANER_DEDUPE_BUFFER)) {
       // The default would be the whole heap of a small container.
-      wanted = Math.min(wanted, Runtime.getRuntime().maxMemory() / 4);
+      wanted = Math.min(wanted, MemoryShare.CLEANER.bytes());
     }
     long buffer = Math.max(wanted, threads * MIN_BUFFER_PER_THREAD);
     return new CleanerConfig(

@@ -1,26 +1,45 @@
 package io.millrace.server.metrics;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.memory.MemoryPlan;
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.ReadMemory;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 
 /** The budgets of one node. Any thread. */
 public final class HeapBudgets {
-  private static final int MAX_READ_PERCENT = 60;
 
   private final Map<HeapShare, HeapBudget> budgets = new EnumMap<>(HeapShare.class);
   private final ReadMemory reads;
 
-  /** Creates the budgets and their metrics. */
+  /** Creates the budgets with their full shares, and their metrics. */
   public HeapBudgets(ServerMetrics metrics) {
-    HeapBudget pool = HeapShare.TOTAL.newBudget();
+    this(
+        metrics,
+        MemoryShare.STATE.bytes(),
+        MemoryShare.RESPONSES.bytes(),
+        usedState -> Long.MAX_VALUE);
+  }
+
+  /** The same with the sizes that fit into a node's memory. */
+  @Internal
+  public HeapBudgets(ServerMetrics metrics, MemoryPlan plan) {
+    this(metrics, plan.state(), plan.responses(), plan::reads);
+  }
+
+  private HeapBudgets(
+      ServerMetrics metrics, long stateBytes, long responseBytes, LongUnaryOperator readRoom) {
+    HeapBudget pool = HeapShare.TOTAL.newBudget(stateBytes);
     for (HeapShare share : HeapShare.values()) {
       HeapBudget budget =
           switch (share) {
             case TOTAL -> pool;
-            case RESPONSES, READS -> share.newBudget();
+            case RESPONSES -> share.newBudget(responseBytes);
+            case READS -> share.newBudget();
             default -> share.newBudget(pool);
           };
       budgets.put(share, budget);
@@ -30,7 +49,8 @@ public final class HeapBudgets {
         new ReadMemory(
             of(HeapShare.READS),
             of(HeapShare.RESPONSES),
-            Runtime.getRuntime().maxMemory() / 100 * MAX_READ_PERCENT);
+            MemoryShare.LARGEST_READ.bytes(),
+            () -> readRoom.applyAsLong(pool.used()));
   }
 
   public HeapBudget of(HeapShare share) {

@@ -1,16 +1,17 @@
 package io.millrace.server.metrics;
 
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.memory.MemoryShare;
 import org.jspecify.annotations.Nullable;
 
 /** The shares of the heap for state that clients make a node keep. See docs/limits.md. */
 public enum HeapShare {
   /** The pool of all shares except {@link #RESPONSES} and {@link #READS}. */
-  TOTAL("total", 55),
+  TOTAL("total", MemoryShare.STATE),
   CONNECTIONS("connections", 15),
   WAITING_REQUESTS("waiting-requests", 5),
-  /** Direct memory, whose limit is at least the size of the heap. */
-  RESPONSES("responses", 20),
+  /** Direct memory. */
+  RESPONSES("responses", MemoryShare.RESPONSES),
   FETCH_SESSIONS("fetch-sessions", 6),
   METADATA("metadata", 45),
   PRODUCERS("producers", 20),
@@ -20,14 +21,19 @@ public enum HeapShare {
   QUEUE_STATE("queue-state", 8),
   QUEUE_BACKLOG("queue-backlog", 40),
   /** Records that are being read. They pass quickly, so they are no reason to refuse state. */
-  READS("reads", 25);
+  READS("reads", MemoryShare.READS);
 
   private final String label;
-  private final int percent;
+  private final long bytes;
 
   HeapShare(String label, int percent) {
     this.label = label;
-    this.percent = percent;
+    this.bytes = MemoryShare.heapBytes() / 100 * percent;
+  }
+
+  HeapShare(String label, MemoryShare share) {
+    this.label = label;
+    this.bytes = share.bytes();
   }
 
   /** A budget outside of any pool. */
@@ -36,7 +42,11 @@ public enum HeapShare {
   }
 
   HeapBudget newBudget(@Nullable HeapBudget pool) {
-    return new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent, pool);
+    return new HeapBudget(label, bytes, pool);
+  }
+
+  HeapBudget newBudget(long plannedBytes) {
+    return new HeapBudget(label, plannedBytes);
   }
 
   /** Adds the metrics of a budget that was created earlier. */

@@ -75,8 +75,20 @@ public final class NettyServer implements AutoCloseable {
       Logins logins,
       ServerMetrics metrics,
       Clock clock) {
+    this(nodeId, config, processor, logins, metrics, clock, new HeapBudgets(metrics));
+  }
+
+  @Internal
+  public NettyServer(
+      int nodeId,
+      NetworkConfig config,
+      RequestProcessor processor,
+      Logins logins,
+      ServerMetrics metrics,
+      Clock clock,
+      HeapBudgets budgets) {
     this.config = config;
-    this.budgets = new HeapBudgets(metrics);
+    this.budgets = budgets;
     this.shared =
         new ListenerContext(
             processor,

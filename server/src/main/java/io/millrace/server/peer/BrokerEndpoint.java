@@ -52,10 +52,12 @@ final class BrokerEndpoint implements LeaderEndpoint {
   private final BrokerDialer brokers;
   private final ConnectionConfig config;
   private final Duration timeout;
+  private final ReplicaFetchMemory memory;
   private final List<Line> lines = new ArrayList<>();
   private boolean closed;
 
-  BrokerEndpoint(int leaderId, BrokerDialer brokers, Duration timeout) {
+  BrokerEndpoint(int leaderId, BrokerDialer brokers, Duration timeout, ReplicaFetchMemory memory) {
+    this.memory = memory;
     this.leaderId = leaderId;
     this.brokers = brokers;
     this.timeout = timeout;
@@ -64,6 +66,7 @@ final class BrokerEndpoint implements LeaderEndpoint {
             .withConnectTimeout(CONNECT_TIMEOUT)
             .withMaxInFlight(3) // a fetch, and an END_WAIT before and after it
             .withSharedFrames();
+    memory.opened();
   }
 
   @Override
@@ -73,7 +76,7 @@ final class BrokerEndpoint implements LeaderEndpoint {
       return CompletableFuture.failedFuture(new IllegalStateException("closed"));
     }
     CompletableFuture<CompletableFuture<ResponseMessage>> sent =
-        line.connection.thenApply(connection -> connection.send(request, timeout));
+        line.connection.thenApply(connection -> connection.send(memory.limit(request), timeout));
     line.sent = sent;
     return sent.thenCompose(answer -> answer)
         .thenApply(FetchResponse.class::cast)
@@ -119,6 +122,9 @@ final class BrokerEndpoint implements LeaderEndpoint {
 
   @Override
   public synchronized void close() {
+    if (!closed) {
+      memory.closed();
+    }
     closed = true;
     // This also fails the fetches in flight, which then release their connections.
     List.copyOf(lines)

@@ -1,5 +1,6 @@
 package io.millrace.server.peer;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.replication.FetcherSource;
 import io.millrace.replication.follower.LeaderEndpoint;
@@ -15,9 +16,19 @@ public final class BrokerFetchers implements FetcherSource {
   private final BrokerDialer brokers;
   private final Duration timeout;
 
+  private final ReplicaFetchMemory memory;
   private final Map<Integer, BrokerDialer> byLeader = new HashMap<>();
 
   public BrokerFetchers(BrokerDialer brokers, Duration timeout) {
+    this(brokers, timeout, Long.MAX_VALUE);
+  }
+
+  /**
+   * @param memoryBytes for the responses of all leaders together
+   */
+  @Internal
+  public BrokerFetchers(BrokerDialer brokers, Duration timeout, long memoryBytes) {
+    this.memory = new ReplicaFetchMemory(memoryBytes);
     this.brokers = brokers;
     this.timeout = timeout;
   }
@@ -29,7 +40,7 @@ public final class BrokerFetchers implements FetcherSource {
 
   @Override
   public LeaderEndpoint connect(int leaderId) {
-    return new BrokerEndpoint(leaderId, dialerFor(leaderId), timeout);
+    return new BrokerEndpoint(leaderId, dialerFor(leaderId), timeout, memory);
   }
 
   private BrokerDialer dialerFor(int leaderId) {

@@ -1,6 +1,7 @@
 package io.millrace.server.storage;
 
 import com.google.protobuf.ByteString;
+import io.millrace.memory.MemoryShare;
 import io.millrace.metadata.request.RecordCodec;
 import io.millrace.store.Bucket;
 import io.millrace.store.ObjectStore;
@@ -33,7 +34,7 @@ final class BackupObjects {
   static final String TOPICS = "cluster/topics/";
   static final String GROUPS = "cluster/groups/";
 
-  static final int MAX_BYTES = (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16);
+  static final int MAX_BYTES = (int) MemoryShare.BACKUP.bytes();
 
   private BackupObjects() {}
 

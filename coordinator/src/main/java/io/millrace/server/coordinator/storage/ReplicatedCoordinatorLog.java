@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.storage;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
@@ -57,7 +58,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
   public record Setup(EventLoop reader, Clock clock, IntSupplier maxMessageBytes, int chunkBytes) {
     public Setup {
       // All shards of a node load at the same time, and records take more heap than disk.
-      chunkBytes = (int) Math.min(chunkBytes, Runtime.getRuntime().maxMemory() / 2048);
+      chunkBytes = (int) Math.min(chunkBytes, MemoryShare.SHARD_LOAD_CHUNK.bytes());
     }
   }
 

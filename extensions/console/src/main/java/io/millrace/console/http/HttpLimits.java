@@ -1,5 +1,6 @@
 package io.millrace.console.http;
 
+import io.millrace.memory.MemoryShare;
 import java.time.Duration;
 
 /**
@@ -21,7 +22,7 @@ public record HttpLimits(
           256,
           16 << 10,
           2 << 20,
-          Runtime.getRuntime().maxMemory() / 32,
+          MemoryShare.HTTP_BODIES.bytes(),
           Duration.ofSeconds(10),
           Duration.ofSeconds(75));
 }

@@ -1,6 +1,8 @@
 package io.millrace.link.fetch;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.memory.MemoryShare;
+import io.millrace.protocol.network.DirectMemory;
 
 /**
  * Divides a broker's memory for fetched records among its connections to sources. Each has a fixed
@@ -15,7 +17,7 @@ public final class FetchMemory {
   /** Larger answers would not fit into the chunks of the network's buffer pool. */
   private static final int MAX_FETCH_BYTES = 3 << 20;
 
-  private final long budget = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private final long budget = DirectMemory.bytesFor(MemoryShare.LINK_FETCHES);
   private int connections;
 
   void opened() {

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.log;
 
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.IndexedBatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class OpenBatches {
-  static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+  static final long MAX_BYTES = MemoryShare.OPEN_QUEUE_BATCHES.bytes();
 
   /** The oldest first. */
   private final Map<RecordReader, IndexedBatch> batches = new LinkedHashMap<>();
