@@ -27,7 +27,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       TieredCommand.class,
       LinkCommand.class,
       PartitionsCommand.class,
-      NodesCommand.class
+      NodesCommand.class,
+      FullCommand.class,
+      SoakCommand.class
     },
     footer = {"", "Example:", "  bench/run compare    all workloads, beside Apache Kafka"})
 public final class Bench {

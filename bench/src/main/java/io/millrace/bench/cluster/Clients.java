@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -20,6 +22,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -66,9 +69,18 @@ public final class Clients implements AutoCloseable {
         with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
-  public KafkaShareConsumer<byte[], byte[]> receiver(String group) {
+  /** Lets a new share group begin with the oldest messages. */
+  public void receiveFromEarliest(String groupId) throws InterruptedException, ExecutionException {
+    var group = new ConfigResource(ConfigResource.Type.GROUP, groupId);
+    var earliest =
+        new AlterConfigOp(
+            new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+    admin.incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
+  }
+
+  public KafkaShareConsumer<byte[], byte[]> receiver(Map<String, ?> settings) {
     return new KafkaShareConsumer<>(
-        with(Map.of("group.id", group)), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   /**

@@ -47,7 +47,8 @@ public final class Cluster implements AutoCloseable {
     this(distribution, nodes, scratch, Set.of());
   }
 
-  Cluster(Distribution distribution, int nodes, Path scratch, Set<Needs> needs) throws IOException {
+  public Cluster(Distribution distribution, int nodes, Path scratch, Set<Needs> needs)
+      throws IOException {
     this.distribution = distribution;
     this.needs = needs;
     this.directory =
@@ -73,6 +74,11 @@ public final class Cluster implements AutoCloseable {
 
   public Path logDirectory(int id) {
     return directory.resolve("node-" + id);
+  }
+
+  /** The directory of the {@link Needs#OBJECT_STORE}. */
+  public Path objectStore() {
+    return directory.resolve("store");
   }
 
   public int size() {
@@ -138,17 +144,26 @@ public final class Cluster implements AutoCloseable {
     Wait.until(
         "the nodes of " + distribution.name(),
         () -> {
-          for (var node : processes.entrySet()) {
-            if (!node.getValue().isAlive()) {
-              throw new IOException(
-                  "a node of "
-                      + distribution.name()
-                      + " has ended:\n"
-                      + Files.readString(log(node.getKey())));
-            }
-          }
+          requireRunning();
           return clients.admin().describeCluster(options).nodes().get().size() == size();
         });
+  }
+
+  /** Fails if a node that was started has ended. */
+  public void requireRunning() throws IOException {
+    for (var node : processes.entrySet()) {
+      if (!node.getValue().isAlive()) {
+        throw new IOException(
+            "node %d of %s has ended.\n%s"
+                .formatted(node.getKey(), distribution.name(), endsOfLogs()));
+      }
+    }
+  }
+
+  /** Gives a stopped node an empty disk. */
+  public void wipe(int id) throws IOException, InterruptedException {
+    delete(logDirectory(id));
+    distribution.format(config(id));
   }
 
   /** Sends SIGTERM, and waits for the end. */
@@ -236,7 +251,11 @@ public final class Cluster implements AutoCloseable {
     }
     isDestroyed = true;
     processes.values().forEach(node -> node.destroyForcibly().onExit().join());
-    try (Stream<Path> files = Files.walk(directory)) {
+    delete(directory);
+  }
+
+  private static void delete(Path root) {
+    try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
@@ -264,6 +283,9 @@ public final class Cluster implements AutoCloseable {
     settings.setProperty("group.share.min.heartbeat.interval.ms", "500");
     // The next run waits until deleted logs are gone, by default for a minute.
     settings.setProperty("log.segment.delete.delay.ms", "1000");
+    if (needs.contains(Needs.OBJECT_STORE)) {
+      settings.setProperty("remote.storage.url", objectStore().toUri().toString());
+    }
     if (needs.contains(Needs.PROMPT_CLEANER)) {
       settings.setProperty("log.cleaner.backoff.ms", "200");
     }

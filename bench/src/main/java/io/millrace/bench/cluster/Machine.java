@@ -63,7 +63,7 @@ public final class Machine {
     long free = directory.toFile().getUsableSpace();
     if (free < bytes + RESERVED_BYTES) {
       throw new IOException(
-          "the disk has %d MB free, but %d are needed. Use fewer --seconds, or --out on a larger disk"
+          "the disk has %d MB free, but %d are needed. Use a smaller load, or --out on a larger disk"
               .formatted(free / 1_000_000, (bytes + RESERVED_BYTES) / 1_000_000));
     }
   }
@@ -78,7 +78,8 @@ public final class Machine {
     return output;
   }
 
-  private static long[] numbers(String file, String name) throws IOException {
+  /** The numbers of the line that begins with this name, in a file of {@code /proc}. */
+  public static long[] numbers(String file, String name) throws IOException {
     for (String line : Files.readAllLines(Path.of(file))) {
       if (line.startsWith(name + " ")) {
         return Stream.of(line.split(" +")).skip(1).mapToLong(Long::parseLong).toArray();

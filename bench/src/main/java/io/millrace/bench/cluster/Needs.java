@@ -7,6 +7,9 @@ public enum Needs {
   /** A second listener for clients, with TLS. Replication stays on the plain one. */
   TLS_LISTENER,
 
+  /** A directory for tiered storage. Kafka ignores the setting. */
+  OBJECT_STORE,
+
   /** A log cleaner that looks for work five times a second, instead of every 15 s. */
   PROMPT_CLEANER
 }

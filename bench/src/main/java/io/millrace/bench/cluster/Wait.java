@@ -18,7 +18,12 @@ public final class Wait {
 
   public static void until(String what, long pollMillis, Callable<Boolean> condition)
       throws Exception {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
+    until(what, pollMillis, LIMIT, condition);
+  }
+
+  public static void until(
+      String what, long pollMillis, Duration limit, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + limit.toNanos();
     ExecutionException last = null;
     while (System.nanoTime() - deadline < 0) {
       try {
@@ -30,6 +35,6 @@ public final class Wait {
       }
       Thread.sleep(pollMillis);
     }
-    throw new IllegalStateException("waited " + LIMIT.toMinutes() + " minutes for " + what, last);
+    throw new IllegalStateException("waited " + limit.toMinutes() + " minutes for " + what, last);
   }
 }

@@ -2,10 +2,10 @@ package io.millrace.bench.workload;
 
 import io.millrace.bench.cluster.Clients;
 import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.Jcmd;
 import io.millrace.bench.cluster.Wait;
 import io.millrace.bench.report.Figure;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -23,8 +22,6 @@ import org.apache.kafka.common.TopicPartition;
  * Creates partitions on a single node, writes to each, kills the node, and reads everything back.
  */
 public record ManyPartitions(int count, int perTopic) implements Workload {
-  private static final Pattern HEAP_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
-
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
     List<Figure> figures = new ArrayList<>();
@@ -43,7 +40,7 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
     figures.add(Figure.cost("a record to each, s", meter.seconds()));
     long pid = cluster.process(1).pid();
     figures.add(Figure.cost("resident MB", cluster.residentMegabytes()));
-    figures.add(Figure.cost("live heap, MB", liveHeapBytes(pid) / 1e6));
+    figures.add(Figure.cost("live heap, MB", Jcmd.inspect(pid).liveHeapBytes() / 1e6));
     try (var files = Files.list(Path.of("/proc/" + pid + "/fd"))) {
       figures.add(Figure.cost("open files", (double) files.count()));
     }
@@ -95,20 +92,6 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
         missing -= read;
       }
     }
-  }
-
-  private static long liveHeapBytes(long pid) throws IOException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process tool =
-        new ProcessBuilder(jcmd, Long.toString(pid), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    var total = HEAP_TOTAL.matcher(output);
-    if (!total.find()) {
-      throw new IOException("jcmd did not report the heap: " + output);
-    }
-    return Long.parseLong(total.group(1));
   }
 
   @Override

@@ -8,9 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * One member of a new share group receives and accepts messages of 100 B, counted from its first
@@ -27,12 +24,9 @@ public final class Receive implements Workload {
     if (clients.createOnce(TOPIC, Produce.PARTITIONS, cluster.size())) {
       new Produce(100).send(cluster, TOPIC, sent -> sent < MESSAGES);
     }
-    var group = new ConfigResource(ConfigResource.Type.GROUP, "queue-" + UUID.randomUUID());
-    var earliest =
-        new AlterConfigOp(
-            new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-    clients.admin().incrementalAlterConfigs(Map.of(group, List.of(earliest))).all().get();
-    try (var receiver = clients.receiver(group.name())) {
+    String group = "queue-" + UUID.randomUUID();
+    clients.receiveFromEarliest(group);
+    try (var receiver = clients.receiver(Map.of("group.id", group))) {
       receiver.subscribe(List.of(TOPIC));
       Wait.until("the first message", () -> !receiver.poll(POLL).isEmpty());
       Meter meter = new Meter(cluster);

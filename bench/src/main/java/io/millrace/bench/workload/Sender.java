@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** A producer that throws as soon as a record has failed, or the disk is nearly full. */
-final class Sender implements AutoCloseable {
+public final class Sender implements AutoCloseable {
   /** Settings that fill a topic quickly, and give both brokers the same batches. */
   static final Map<String, String> FULL_BATCHES =
       Map.of("batch.size", "131072", "linger.ms", "1000");
@@ -29,12 +29,12 @@ final class Sender implements AutoCloseable {
       };
   private long bytesUntilDiskCheck;
 
-  Sender(Cluster cluster, Map<String, String> settings) {
+  public Sender(Cluster cluster, Map<String, String> settings) {
     this.cluster = cluster;
     this.producer = cluster.clients().producer(settings);
   }
 
-  void send(ProducerRecord<byte[], byte[]> record) throws IOException {
+  public void send(ProducerRecord<byte[], byte[]> record) throws IOException {
     throwIfFailed();
     bytesUntilDiskCheck -= record.value().length;
     if (bytesUntilDiskCheck < 0) {
@@ -45,7 +45,7 @@ final class Sender implements AutoCloseable {
   }
 
   /** Returns when all records are acknowledged. */
-  void flush() throws IOException {
+  public void flush() throws IOException {
     producer.flush();
     throwIfFailed();
   }
