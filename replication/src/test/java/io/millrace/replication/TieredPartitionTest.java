@@ -35,6 +35,16 @@ class TieredPartitionTest {
   }
 
   @Test
+  void segmentWhoseIndexIsCachedInParts_isReadCompletely() {
+    cluster.configure("segment.bytes=400000");
+    cluster.produce("a", 1_800);
+    cluster.pass(10);
+
+    assertThat(cluster.leader().log().logStartOffset()).isGreaterThan(1_600);
+    assertThat(cluster.consumeAll()).isEqualTo(TieredCluster.names("a", 0, 1_800));
+  }
+
+  @Test
   void listOffsets_namesTheBordersOfTheTiers_untilTieringIsTurnedOff() {
     assertThat(borders()).containsExactly(0L, 0L, -1L, -1L);
     cluster.produce("a", 7);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntBiFunction;
 
 /**
  * A node's recently used manifests, pages and indexes, parsed. Readers share a download.
@@ -21,6 +22,8 @@ final class IndexCache {
    */
   private static final int MIN_ENTRIES = 3;
 
+  private static final long MIN_BYTES_PER_PART = 128 << 10;
+
   private record Entry(Object value, long bytes) {}
 
   private final long capacityBytes;
@@ -33,8 +36,32 @@ final class IndexCache {
   }
 
   /** Downloads and parses an object. If it is cached, the future is already complete. */
-  @SuppressWarnings("unchecked") // the suffix of a key determines its type
   <T> CompletableFuture<T> get(ObjectStore store, String key, ObjectFormat.Reader<T> reader) {
+    return get(store, key, key, reader, (value, objectBytes) -> objectBytes);
+  }
+
+  /** Downloads an index, and keeps only what reads between two offsets need. */
+  CompletableFuture<SegmentIndex> getPart(ObjectStore store, String key, long from, long to) {
+    return get(
+        store,
+        key,
+        key + "#" + from,
+        in -> SegmentIndex.readPart(in, from, to),
+        (part, objectBytes) -> part.storedBytes());
+  }
+
+  /** How many bytes of records one part of an index covers. About 300 such parts fit the cache. */
+  long recordBytesPerPart() {
+    return Math.max(MIN_BYTES_PER_PART, 4 * Math.min(capacityBytes, Integer.MAX_VALUE));
+  }
+
+  @SuppressWarnings("unchecked") // the suffix of a key determines its type
+  private <T> CompletableFuture<T> get(
+      ObjectStore store,
+      String objectKey,
+      String key,
+      ObjectFormat.Reader<T> reader,
+      ToIntBiFunction<T, Integer> storedBytes) {
     CompletableFuture<T> result = new CompletableFuture<>();
     synchronized (this) {
       Entry cached = leastRecentFirst.get(key);
@@ -47,11 +74,11 @@ final class IndexCache {
       }
     }
     store
-        .getAll(key, ObjectFormat.MAX_BYTES)
+        .getAll(objectKey, ObjectFormat.MAX_BYTES)
         .thenApply(
             bytes -> {
-              T value = ObjectFormat.decode(key, bytes, reader);
-              put(key, value, bytes.remaining());
+              T value = ObjectFormat.decode(objectKey, bytes, reader);
+              put(key, value, storedBytes.applyAsInt(value, bytes.remaining()));
               return value;
             })
         .whenComplete(

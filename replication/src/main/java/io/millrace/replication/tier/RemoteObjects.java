@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -178,28 +177,41 @@ public final class RemoteObjects {
     return cache.get(store, indexKey(segmentName), SegmentIndex::read);
   }
 
-  /** Fails unless the store lists the index of a segment, and its records at their full size. */
-  CompletableFuture<Void> requireStored(Extent segment) {
-    return store
-        .list(prefix + segment.name(), "")
-        .thenAccept(
-            listed -> {
-              requireListed(listed, records(segment).key(), segment.bytes());
-              requireListed(listed, indexKey(segment.name()), 1);
+  /**
+   * The part of a segment's index that a read at an offset needs. The whole indexes of a few large
+   * segments would fill the cache, so that every fetch would download its index again.
+   */
+  CompletableFuture<SegmentIndex> indexAround(Extent segment, long offset) {
+    long parts = segment.bytes() / cache.recordBytesPerPart() + 1;
+    if (parts == 1) {
+      return index(segment);
+    }
+    long span = (segment.endOffset() - segment.baseOffset()) / parts + 1;
+    long from = segment.baseOffset() + Math.max(0, offset - segment.baseOffset()) / span * span;
+    long to = from + span;
+    boolean needsNextSoon = offset > to - span / 4 && to < segment.endOffset();
+    String key = indexKey(segment.name());
+    return cache
+        .getPart(store, key, from, to)
+        .thenApply(
+            part -> {
+              if (needsNextSoon && cache.hasRoomAhead(part)) {
+                cache.getPart(store, key, to, to + span);
+              }
+              return part;
             });
   }
 
-  private static void requireListed(List<ListedObject> listed, String key, long bytes) {
-    long size =
-        listed.stream()
-            .filter(one -> one.key().equals(key))
-            .mapToLong(ListedObject::size)
-            .findAny()
-            .orElse(-1);
-    if (size < bytes) {
-      throw new CompletionException(
-          size < 0 ? StoreException.missing(key) : StoreException.tooShort(key, bytes));
-    }
+  /**
+   * Fails unless the store has the index of a segment, and its records at their full size. It reads
+   * a byte of each, because a directory store would go through all the partition's files for a
+   * listing.
+   */
+  CompletableFuture<Void> requireStored(Extent segment) {
+    int length = (int) Math.min(1, segment.bytes());
+    return CompletableFuture.allOf(
+        store.get(records(segment).key(), segment.bytes() - length, length),
+        store.get(indexKey(segment.name()), 0, 1));
   }
 
   /** Downloads a part of a segment, past the cache. */

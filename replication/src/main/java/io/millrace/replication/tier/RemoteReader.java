@@ -179,7 +179,7 @@ final class RemoteReader {
                       maxBytes));
     }
     return objects
-        .index(first)
+        .indexAround(first, offset)
         .thenCompose(
             index -> {
               List<SegmentIndex.Block> blocks = index.blocksFrom(offset, maxBytes);
@@ -243,7 +243,7 @@ final class RemoteReader {
         break;
       }
       if (tier.context.indexes.hasRoomAhead(range.index())) {
-        objects.index(next);
+        objects.indexAround(next, next.baseOffset());
       }
       ahead.add(objects.records(next));
       bytes += next.bytes();

@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -17,6 +18,8 @@ import java.util.zip.CRC32C;
  *     read needs neither later segments nor the local log
  */
 record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
+  private static final int STORED_BLOCK_BYTES = 28;
+  private static final int STORED_TRANSACTION_BYTES = 32;
 
   /**
    * @param endOffset one past its last record
@@ -110,25 +113,44 @@ record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
         });
   }
 
+  int storedBytes() {
+    return STORED_BLOCK_BYTES * blocks.size() + STORED_TRANSACTION_BYTES * aborted.size();
+  }
+
   static SegmentIndex read(DataInputStream in) throws IOException {
-    return new SegmentIndex(
-        ObjectFormat.readList(
-            in,
-            from ->
-                new Block(
-                    from.readInt(),
-                    from.readInt(),
-                    from.readLong(),
-                    from.readLong(),
-                    from.readInt())),
-        readAborted(in));
+    return new SegmentIndex(ObjectFormat.readList(in, SegmentIndex::readBlock), readAborted(in));
+  }
+
+  /** Reads the blocks in which reads between two offsets begin, and their aborted transactions. */
+  static SegmentIndex readPart(DataInputStream in, long from, long to) throws IOException {
+    List<Block> blocks = new ArrayList<>();
+    long end = from;
+    for (int left = in.readInt(); left > 0; left--) {
+      Block block = readBlock(in);
+      if (block.endOffset > from && end < to) {
+        blocks.add(block);
+        end = block.endOffset;
+      }
+    }
+    List<AbortedTransaction> aborted = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      AbortedTransaction transaction = readTransaction(in);
+      if (transaction.firstOffset() < end && transaction.lastOffset() >= from) {
+        aborted.add(transaction);
+      }
+    }
+    return new SegmentIndex(List.copyOf(blocks), List.copyOf(aborted));
   }
 
   static List<AbortedTransaction> readAborted(DataInputStream in) throws IOException {
-    return ObjectFormat.readList(
-        in,
-        from ->
-            new AbortedTransaction(
-                from.readLong(), from.readLong(), from.readLong(), from.readLong()));
+    return ObjectFormat.readList(in, SegmentIndex::readTransaction);
+  }
+
+  private static Block readBlock(DataInputStream in) throws IOException {
+    return new Block(in.readInt(), in.readInt(), in.readLong(), in.readLong(), in.readInt());
+  }
+
+  private static AbortedTransaction readTransaction(DataInputStream in) throws IOException {
+    return new AbortedTransaction(in.readLong(), in.readLong(), in.readLong(), in.readLong());
   }
 }

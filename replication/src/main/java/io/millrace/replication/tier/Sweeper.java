@@ -26,15 +26,42 @@ import java.util.concurrent.TimeUnit;
 @ConfinedTo("the append loop of the partition's log")
 final class Sweeper {
   /**
-   * How often to list the partition's objects. A write that timed out can create its object much
-   * later, and only a listing finds that.
+   * The pause between two listings of the partition's objects, for each step that the last listing
+   * took. A write that timed out can create its object much later, and only a listing finds that.
    */
   private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /** A listing pauses after this many objects that stay, because uploads wait for its slot. */
+  private static final int KEPT_PER_STEP = 1000;
+
+  private static final long STEP_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int MAX_KEYS = 1000;
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private record Replaced(String manifest, long nanos) {}
+
+  /** The progress of one pass through the partition's objects. */
+  private static final class Listing {
+    long dueNanos;
+    String after = "";
+    int steps = 1;
+
+    Listing(long dueNanos) {
+      this.dueNanos = dueNanos;
+    }
+
+    void pause(long nowNanos) {
+      dueNanos = nowNanos + STEP_PAUSE_NANOS;
+      steps++;
+    }
+
+    void finish(long nowNanos) {
+      dueNanos = nowNanos + steps * LISTING_NANOS;
+      after = "";
+      steps = 1;
+    }
+  }
 
   private final Queue<Replaced> replaced = new ArrayDeque<>();
 
@@ -43,11 +70,11 @@ final class Sweeper {
   private final Executor loop;
   private final List<String> garbage = new ArrayList<>();
   private final Clock clock;
-  private long nextListingNanos;
+  private Listing listing;
 
   Sweeper(RemoteObjects objects, Leadership leadership, Executor loop, Clock clock) {
     this.clock = clock;
-    this.nextListingNanos = clock.monotonicNanos();
+    this.listing = new Listing(clock.monotonicNanos());
     this.objects = objects;
     this.leadership = leadership;
     this.loop = loop;
@@ -62,7 +89,7 @@ final class Sweeper {
   }
 
   void listSoon() {
-    nextListingNanos = clock.monotonicNanos();
+    listing = new Listing(clock.monotonicNanos());
   }
 
   /**
@@ -70,19 +97,24 @@ final class Sweeper {
    * stale metadata may still ask for it.
    */
   void discardManifest(String name) {
+    discardReplaced(); // nothing else shortens the queue while deletions are held
     replaced.add(new Replaced(name, clock.monotonicNanos()));
   }
 
   boolean hasWork() {
+    discardReplaced();
+    return !garbage.isEmpty() || isListingDue();
+  }
+
+  private void discardReplaced() {
     while (!replaced.isEmpty()
         && clock.monotonicNanos() - replaced.element().nanos >= GRACE_NANOS) {
       discard(objects.keysOfManifest(replaced.remove().manifest));
     }
-    return isListingDue() || !garbage.isEmpty();
   }
 
   private boolean isListingDue() {
-    return clock.monotonicNanos() - nextListingNanos >= 0;
+    return clock.monotonicNanos() - listing.dueNanos >= 0;
   }
 
   /**
@@ -96,32 +128,38 @@ final class Sweeper {
     if (!isListingDue()) {
       return deleted;
     }
-    nextListingNanos = clock.monotonicNanos() + LISTING_NANOS;
+
+    Listing pass = listing; // a listing that is requested meanwhile needs a later manifest
     return objects
         .manifestOf(committed)
         .thenCombine(deleted, (manifest, done) -> manifest)
-        .thenCompose(manifest -> sweepAfter("", committed.sequence(), manifest))
-        .whenCompleteAsync(
-            (done, failure) -> {
-              if (failure != null) {
-                listSoon();
-              }
-            },
-            loop);
+        .thenComposeAsync(
+            manifest -> sweepListed(pass, KEPT_PER_STEP, committed.sequence(), manifest), loop);
   }
 
-  private CompletableFuture<Void> sweepAfter(String after, long sequence, Manifest manifest) {
+  /** Continues a listing until it has passed {@code keptLeft} objects that stay. */
+  private CompletableFuture<Void> sweepListed(
+      Listing pass, int keptLeft, long sequence, Manifest manifest) {
+    if (keptLeft <= 0) {
+      pass.pause(clock.monotonicNanos());
+      return CompletableFuture.completedFuture(null);
+    }
     return objects
-        .list(after)
+        .list(pass.after)
         .thenComposeAsync(
             page -> {
               if (page.isEmpty()) {
+                pass.finish(clock.monotonicNanos());
                 return CompletableFuture.completedFuture(null);
               }
               return unused(page, sequence, manifest)
-                  .thenCompose(this::delete)
-                  .thenCompose(
-                      done -> sweepAfter(page.get(page.size() - 1).key(), sequence, manifest));
+                  .thenCompose(keys -> delete(keys).thenApply(done -> page.size() - keys.size()))
+                  .thenComposeAsync(
+                      kept -> {
+                        pass.after = page.get(page.size() - 1).key();
+                        return sweepListed(pass, keptLeft - kept, sequence, manifest);
+                      },
+                      loop);
             },
             loop);
   }
