@@ -16,6 +16,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -189,24 +191,36 @@ public final class DirectoryBucket implements Bucket {
 
   private void collect(String directory, String prefix, String after, List<ListedObject> page)
       throws IOException {
-    // Append a slash to each directory, so that it sorts in the same place as the keys in it.
-    List<String> keys =
-        children(pathOf(directory)).stream()
-            .filter(child -> !child.getFileName().toString().startsWith("."))
-            .filter(child -> (directory + child.getFileName()).startsWith(prefix))
-            .map(child -> directory + child.getFileName() + (Files.isDirectory(child) ? "/" : ""))
-            .sorted()
-            .toList();
-    for (String key : keys) {
-      if (page.size() == PAGE) {
-        return;
-      }
-      boolean isLater = key.compareTo(after) > 0;
-      if (key.endsWith("/") && (isLater || after.startsWith(key))) {
+    // A partition can have very many files, so only those of this page are sorted and examined.
+    Queue<String> keys = new PriorityQueue<>(candidates(directory, prefix, after));
+    while (page.size() < PAGE && !keys.isEmpty()) {
+      String key = keys.remove();
+      if (key.endsWith("/")) {
         collect(key, prefix, after, page);
-      } else if (isLater) {
+      } else if (Files.isDirectory(pathOf(key))) {
+        String inside = key + "/"; // sorts in the same place as the keys in the directory
+        if (inside.compareTo(after) > 0 || after.startsWith(inside)) {
+          keys.add(inside);
+        }
+      } else if (key.compareTo(after) > 0) {
         describe(key).ifPresent(page::add);
       }
+    }
+  }
+
+  /** The entries of a directory that may be, or contain, a key after the given one. */
+  private List<String> candidates(String directory, String prefix, String after)
+      throws IOException {
+    try (Stream<Path> children = Files.list(pathOf(directory))) {
+      return children
+          .map(child -> child.getFileName().toString())
+          .filter(name -> !name.startsWith("."))
+          .map(name -> directory + name)
+          .filter(
+              key -> key.startsWith(prefix) && (key.compareTo(after) > 0 || after.startsWith(key)))
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
     }
   }
 

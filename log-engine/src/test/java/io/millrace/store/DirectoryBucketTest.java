@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,20 @@ class DirectoryBucketTest extends BucketContract {
     assertThat(bucket().abortUploads(0)).isZero();
     assertThat(bucket().abortUploads(Long.MAX_VALUE)).isOne();
     assertThat(upload).doesNotExist();
+  }
+
+  @Test
+  void listing_continuesAfterAnyKey_whereFilesSortAroundADirectory() throws IOException {
+    List<String> keys = List.of("a-1", "a.b/c", "a/b", "a/c/d", "a0", "a00");
+    for (String key : keys) {
+      put(key, 1);
+    }
+
+    for (int i = 0; i < keys.size(); i++) {
+      assertThat(bucket().list("", keys.get(i)))
+          .extracting(ListedObject::key)
+          .isEqualTo(keys.subList(i + 1, keys.size()));
+    }
   }
 
   @Test
