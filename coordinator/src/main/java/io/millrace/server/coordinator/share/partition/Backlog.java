@@ -219,6 +219,9 @@ final class Backlog {
       lane.retries.remove(from, to);
     }
     delayed.remove(from, to);
+    if (delays.size() > 2 * delayed.size()) {
+      delays.retain(delayed::contains); // the removed records may not be due for years
+    }
     reopened.remove(from, to);
     keys.leave(from, to, this::offer);
   }
@@ -262,6 +265,6 @@ final class Backlog {
   }
 
   long sizeInBytes() {
-    return delays.sizeInBytes() + keys.sizeInBytes();
+    return delays.sizeInBytes() + delayed.sizeInBytes() + keys.sizeInBytes();
   }
 }

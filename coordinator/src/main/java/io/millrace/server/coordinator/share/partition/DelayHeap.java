@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 
 /**
  * {@link Ticket}s by due time, then by offset, at 16 bytes each. A binary heap in small arrays, so
@@ -63,6 +64,18 @@ final class DelayHeap {
       chunks.remove(chunks.size() - 1);
     }
     return first;
+  }
+
+  /** Drops the tickets of all other offsets. Looks at every entry. */
+  void retain(LongPredicate offsets) {
+    int before = size;
+    size = 0;
+    for (int i = 0; i < before; i++) { // the new heap never reaches the entries after i
+      if (offsets.test(Ticket.offset(ticketAt(i)))) {
+        add(dueAt(i), ticketAt(i));
+      }
+    }
+    chunks.subList((size + PER_CHUNK - 1) / PER_CHUNK, chunks.size()).clear();
   }
 
   /** The due times of the records in a range of offsets. Looks at every entry. */

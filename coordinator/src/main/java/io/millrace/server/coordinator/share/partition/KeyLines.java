@@ -102,6 +102,8 @@ final class KeyLines {
   }
 
   long sizeInBytes() {
-    return (long) LINE_BYTES * byKey.size() + FOLLOWER_BYTES * blocked.size();
+    return (long) LINE_BYTES * byKey.size()
+        + FOLLOWER_BYTES * blocked.size()
+        + blocked.sizeInBytes();
   }
 }
