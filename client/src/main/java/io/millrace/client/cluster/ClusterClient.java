@@ -22,8 +22,11 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.ShareFetchRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -51,6 +54,7 @@ public final class ClusterClient {
 
   private static final long FULL_PAUSE_NANOS = 100_000;
   private static final long PROBE_NANOS = 1_000_000_000;
+  private static final long BRIEF_TRACKING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** The end of a transaction usually takes a few milliseconds. */
   private static final long TRANSACTION_PAUSE_NANOS = 1_000_000;
@@ -64,6 +68,10 @@ public final class ClusterClient {
   private final AnyBroker anyBroker;
   private final OverdueRequests overdue;
   private final Set<String> tracked = new TreeSet<>();
+
+  /** When each topic that is only tracked briefly was last needed. */
+  private final Map<String, Long> lastNeededNanos = new HashMap<>();
+
   private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
   private final Set<CompletableFuture<?>> unfinished = new LinkedHashSet<>();
   private volatile ClusterView view = ClusterView.UNKNOWN;
@@ -186,8 +194,35 @@ public final class ClusterClient {
   /** Keeps the metadata of this topic up to date from now on. */
   public void track(String topic) {
     assert loop.owns("track");
+    lastNeededNanos.remove(topic);
     if (tracked.add(topic)) {
       refresh();
+    }
+  }
+
+  /** Tracks a topic for a few minutes, unless it is already tracked without an end. */
+  void trackBriefly(String topic) {
+    boolean isNew = tracked.add(topic);
+    if (isNew || lastNeededNanos.containsKey(topic)) {
+      lastNeededNanos.put(topic, clock.monotonicNanos());
+    }
+    if (isNew) {
+      refresh();
+    }
+  }
+
+  private void forgetUnneededTopics() {
+    long now = clock.monotonicNanos();
+    Set<String> unneeded = new HashSet<>();
+    lastNeededNanos.forEach(
+        (topic, nanos) -> {
+          if (now - nanos > BRIEF_TRACKING_NANOS) {
+            unneeded.add(topic);
+          }
+        });
+    if (!unneeded.isEmpty()) {
+      lastNeededNanos.keySet().removeAll(unneeded);
+      forget(unneeded);
     }
   }
 
@@ -389,6 +424,7 @@ public final class ClusterClient {
     askAgain = false;
     everAsked = true;
     lastAskedNanos = clock.monotonicNanos();
+    forgetUnneededTopics();
     Set<String> toCreate = new TreeSet<>();
     Set<String> others = new TreeSet<>();
     for (String name : tracked) {

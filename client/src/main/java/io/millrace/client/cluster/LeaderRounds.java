@@ -86,7 +86,7 @@ public final class LeaderRounds<T> {
     results.forEach(
         (partition, result) -> {
           if (!result.isDone()) {
-            cluster.track(partition.topic());
+            cluster.trackBriefly(partition.topic());
             BrokerInfo leader = view.leaderOf(partition);
             if (leader == null) {
               homeless.add(partition);
