@@ -26,6 +26,9 @@ final class Engines {
       TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
       """;
 
+  /** The default is 20,480, and the JDK keeps each session with its certificates for a day. */
+  private static final int CACHED_SESSIONS = 1_000;
+
   private Engines() {}
 
   static boolean usesBoringSsl(SecuritySettings settings) {
@@ -67,6 +70,7 @@ final class Engines {
           builder
               .sslProvider(usesBoringSsl(settings) ? SslProvider.OPENSSL : SslProvider.JDK)
               .protocols(protocols(settings))
+              .sessionCacheSize(CACHED_SESSIONS)
               .ciphers(ciphers, SupportedCipherSuiteFilter.INSTANCE)
               .build();
       if (context.cipherSuites().isEmpty()) {

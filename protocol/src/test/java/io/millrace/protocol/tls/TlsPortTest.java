@@ -29,6 +29,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -108,6 +109,13 @@ class TlsPortTest {
       assertThatThrownBy(() -> connect(bad.getKey())).hasCauseInstanceOf(ConnectionException.class);
       assertThat(outcomes.take()).startsWith("refused").contains(bad.getValue());
     }
+  }
+
+  @Test
+  void listener_cachesAtMostAThousandSessions() throws Exception {
+    var server = Objects.requireNonNull(listen(mutual()).loaded().server());
+
+    assertThat(server.sessionCacheSize()).isEqualTo(1_000);
   }
 
   @Test
