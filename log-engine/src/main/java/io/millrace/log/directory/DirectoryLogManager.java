@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
@@ -19,6 +20,7 @@ import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
+import io.millrace.log.storage.ParallelWork;
 import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
@@ -82,6 +84,26 @@ public final class DirectoryLogManager implements LogManager {
 
   private record Unopened(DirectoryRuntime runtime, DirectoryOpener.Unopened log) {}
 
+  /** A directory that is locked, but not in service yet. */
+  private static final class Opening {
+    final Served served;
+    final DirectoryOpener opener;
+    @Nullable IOException failure;
+
+    Opening(Served served, DirectoryOpener opener) {
+      this.served = served;
+      this.opener = opener;
+    }
+
+    void recover() {
+      try {
+        opener.open(served.runtime());
+      } catch (IOException e) {
+        failure = e;
+      }
+    }
+  }
+
   private DirectoryLogManager(LogManagerConfig config, boolean anyMissing, Clock clock) {
     this.config = config;
     this.anyMissing = anyMissing;
@@ -113,15 +135,16 @@ public final class DirectoryLogManager implements LogManager {
       Clock clock) {
     DirectoryLogManager manager = new DirectoryLogManager(config, anyMissing, clock);
     manager.failedAtStart.putAll(unusable);
+    List<Opening> locked = new ArrayList<>();
     try {
-      for (LogDirectory directory : directories) {
-        manager.openDirectory(directory);
-      }
+      directories.forEach(directory -> locked.add(manager.lock(directory)));
+      recoverAtOnce(locked);
+      locked.forEach(manager::serve);
       if (manager.directories.isEmpty()) {
         throw new LogStorageException("no log directory could be opened: " + manager.failedAtStart);
       }
     } catch (LogStorageException e) {
-      manager.directories.forEach(served -> release(served.hold()));
+      locked.forEach(opening -> release(opening.served.hold()));
       throw e;
     }
     manager.forgetMovedLogs();
@@ -140,7 +163,7 @@ public final class DirectoryLogManager implements LogManager {
     }
   }
 
-  private void openDirectory(LogDirectory directory) {
+  private Opening lock(LogDirectory directory) {
     DirectoryOpener.Hold hold;
     try {
       Closeable lock = directory.storage().lock();
@@ -151,17 +174,41 @@ public final class DirectoryLogManager implements LogManager {
     }
     DirectoryRuntime runtime =
         new DirectoryRuntime(directory, config, clock, cleanerBudget, this::directoryFailed);
+    return new Opening(
+        new Served(directory, runtime, hold),
+        new DirectoryOpener(directory.storage(), config, clock));
+  }
+
+  /** Each directory but one lends a flush loop, and the calling thread is the last worker. */
+  private static void recoverAtOnce(List<Opening> all) {
+    List<EventLoop> loops =
+        all.stream()
+            .skip(1)
+            .map(opening -> opening.served.directory().flushLoops())
+            .map(own -> own.get(own.size() - 1))
+            .toList();
     try {
-      DirectoryOpener opener = new DirectoryOpener(directory.storage(), config, clock);
-      opener.open(runtime);
+      new ParallelWork(loops).forEach(all, loops.size(), Opening::recover);
+    } catch (IOException e) {
+      throw new AssertionError("each directory keeps its own failure", e);
+    }
+  }
+
+  private void serve(Opening opening) {
+    DirectoryRuntime runtime = opening.served.runtime();
+    DirectoryOpener opener = opening.opener;
+    try {
+      if (opening.failure != null) {
+        throw opening.failure;
+      }
       keepTheFurther(runtime);
       opener.unopened().forEach((id, log) -> unopened.put(id, new Unopened(runtime, log)));
       unreadable.addAll(opener.unreadable());
-      directories.add(new Served(directory, runtime, hold));
+      directories.add(opening.served);
     } catch (IOException e) {
       LOG.error("cannot open log directory path={}", runtime.root(), e);
       failedAtStart.put(runtime.root(), String.valueOf(e.getMessage()));
-      release(hold);
+      release(opening.served.hold());
     }
   }
 

@@ -153,6 +153,8 @@ final class DirectoryOpener {
     // The directory that such an entry names may belong to a new topic.
     checkpoint.values().removeIf(entry -> kept.get(entry.id()) != null);
     ParallelWork parallel = runtime.parallel();
+    long total = names.stream().filter(DirectoryOpener::looksLikePartition).count();
+    OpeningProgress progress = new OpeningProgress(clock, storage.describe(), total, startNanos);
     parallel.forEach(
         names,
         name -> {
@@ -163,6 +165,7 @@ final class DirectoryOpener {
             storage.delete(name);
           } else if (looksLikePartition(name) && open(runtime, name, isExact, checkpoint)) {
             count.incrementAndGet();
+            progress.logDone();
           }
         });
     // Their records must stay in the journal, so no new log may take these names.

@@ -1,5 +1,6 @@
 package io.millrace.log.storage;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import java.io.IOException;
 import java.util.Collection;
@@ -28,6 +29,12 @@ public record ParallelWork(List<EventLoop> loops) {
    * remaining items are skipped.
    */
   public <T> void forEach(Collection<T> items, Step<T> step) throws IOException {
+    forEach(items, items.size() / ITEMS_PER_LOOP, step);
+  }
+
+  /** The same, with the help of at most this many loops. */
+  @Internal
+  public <T> void forEach(Collection<T> items, int maxLoops, Step<T> step) throws IOException {
     Queue<T> left = new ConcurrentLinkedQueue<>(items);
     Semaphore done = new Semaphore(0);
     AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -45,7 +52,7 @@ public record ParallelWork(List<EventLoop> loops) {
             }
           }
         };
-    for (EventLoop loop : loops.subList(0, Math.min(loops.size(), items.size() / ITEMS_PER_LOOP))) {
+    for (EventLoop loop : loops.subList(0, Math.min(loops.size(), maxLoops))) {
       boolean unused = loop.tryExecute(work);
     }
     work.run();
