@@ -123,6 +123,13 @@ final class LogFixture {
     ManualLoop.runAll(appendLoop);
   }
 
+  /** Commits all records, and lets one checkpoint interval pass. */
+  void commitAndCheckpoint() {
+    log.setHighWatermark(log.logEndOffset());
+    clock.advanceMillis(managerConfig.checkpointIntervalMs());
+    run();
+  }
+
   /** Runs at most this many tasks, alternating between the loops. */
   void runSteps(int steps) {
     List<ManualLoop> loops = List.of(appendLoop, flushLoop, cleanerLoop);

@@ -75,6 +75,7 @@ final class DirectoryRuntime implements LogHost {
   private final FlushStage flush;
   private final WriteBehind writeBehind;
   private final Checkpointer checkpointer;
+  private final SegmentCheckpointer segmentCheckpointer;
   private final LogCatalog catalog;
   private final LogCleaner cleaner;
   private final LogScrubber scrubber;
@@ -113,6 +114,7 @@ final class DirectoryRuntime implements LogHost {
     this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
     this.writeBehind = new WriteBehind(storage, appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
+    this.segmentCheckpointer = new SegmentCheckpointer(storage, disk);
     this.shrinker =
         new FileShrinker(storage, flushLoop, clock, () -> isOnline() && !stopped, disk::failed);
     this.catalog =
@@ -385,6 +387,9 @@ final class DirectoryRuntime implements LogHost {
   }
 
   private void scheduleCheckpoint() {
+    long intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.checkpointIntervalMs());
+    // A little earlier, so that their records are flushed and committed in time.
+    appendLoop.schedule(this::takeSegmentCheckpoints, intervalNanos / 10 * 9);
     appendLoop.schedule(
         () -> {
           if (isOnline() && !stopped) {
@@ -395,7 +400,16 @@ final class DirectoryRuntime implements LogHost {
             }
           }
         },
-        TimeUnit.MILLISECONDS.toNanos(config.checkpointIntervalMs()));
+        intervalNanos);
+  }
+
+  private void takeSegmentCheckpoints() {
+    if (isOnline() && !stopped) {
+      if (!toWrite.isEmpty()) {
+        writeAll();
+      }
+      segmentCheckpointer.take(logs());
+    }
   }
 
   /**
@@ -412,6 +426,7 @@ final class DirectoryRuntime implements LogHost {
     if (next != null) {
       disk.run(() -> checkpointer.write(next));
     }
+    segmentCheckpointer.write();
   }
 
   private void scheduleRetention() {

@@ -18,6 +18,7 @@ import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
@@ -531,6 +532,7 @@ final class LogCatalog {
       if (isSegment
           || SegmentFiles.offsetOf(file, SegmentFiles.INDEX) >= offset
           || SegmentFiles.offsetOf(file, SegmentFiles.TIME_INDEX) >= offset
+          || SegmentFiles.offsetOf(file, SegmentFiles.INDEX_PAGES) >= offset
           || SegmentFiles.offsetOf(file, SegmentFiles.ABORTED) >= offset) {
         former = former == null ? new FormerSegments(storage, directory).createDirectory() : former;
         storage.rename(path, AtomicFile.join(former, file));
@@ -539,6 +541,7 @@ final class LogCatalog {
           storage.syncDirectory(directory);
         }
       } else if (SegmentFiles.offsetOf(file, SegmentFiles.SWAP) >= 0
+          || file.equals(SegmentCheckpoint.FILE)
           || SegmentFiles.offsetOf(file, SegmentFiles.PRODUCERS) > offset) {
         storage.delete(path);
       }

@@ -159,7 +159,7 @@ public final class LogScrubber {
    * False if the segment was compacted or removed, or if the rest of it is left for the next round.
    */
   private boolean isWorthChecking(SegmentedLog log, Segment segment) {
-    if (!log.isServing() || !log.segments().contains(segment)) {
+    if (!log.isServing() || segment.isDeleted()) {
       return false;
     }
     try {

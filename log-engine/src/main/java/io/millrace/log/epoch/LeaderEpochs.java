@@ -82,14 +82,17 @@ public record LeaderEpochs(List<Start> starts) {
 
   /** The epoch that wrote an offset, or -1. */
   public int epochAt(long offset) {
-    int epoch = -1;
-    for (Start start : starts) {
-      if (start.offset() > offset) {
-        break;
+    int low = 0;
+    int high = starts.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (starts.get(middle).offset() <= offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
-      epoch = start.epoch();
     }
-    return epoch;
+    return low == 0 ? -1 : starts.get(low - 1).epoch();
   }
 
   /**

@@ -313,6 +313,7 @@ final class LogAppender {
     }
     return active.stagedPosition() + size > state.config.segmentBytes()
         || lastOffset - active.baseOffset() >= Integer.MAX_VALUE
+        || active.aborted().isFull()
         || (active.firstAppendMs() >= 0
             && now - active.firstAppendMs() > state.config.effectiveSegmentMs());
   }

@@ -175,9 +175,12 @@ final class LogReader {
     read.asRecords().release();
     if (read instanceof LogRead.Data data) {
       try {
+        Segment segment = state.segments.floor(fromOffset);
+        Segment.Span start = segment.spanBefore(fromOffset);
+        segment.loadIndex(start.from(), start.to() + maxBytes);
         aborted.load(fromOffset, data.nextOffset());
       } catch (IOException e) {
-        LOG.debug("cannot load aborted transactions partition={}", state.id, e);
+        LOG.debug("cannot load an index partition={}", state.id, e);
       }
     }
     return read;
@@ -308,9 +311,14 @@ final class LogReader {
       throws IOException {
     long start = state.offsets.logStartAcquire();
     long largest = -1;
-    for (Segment segment : segments) {
+    // Backwards, because the newest segment usually rules out most others.
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      Segment segment = segments.get(i);
+      if (segment.nextOffset() <= start || segment.maxTimestamp() <= largest) {
+        continue;
+      }
       state.recent.forgetBefore(segment.nextOffset());
-      BatchScanner batches = segment.scanFrom(segment.baseOffset());
+      BatchScanner batches = segment.scanFrom(start);
       while (batches.next()) {
         largest = Math.max(largest, maxTimestampFrom(start, batches, memory));
       }

@@ -12,9 +12,11 @@ import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentLoader;
 import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.FreeSpace;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens a log from its directory. After a clean stop nothing is read but names, sizes, the last
  * index and the last batches. After a crash the segments that reach beyond the recovery point are
- * walked, their new batches' checksums computed, and an incomplete write at the end removed.
+ * walked from their {@link SegmentCheckpoint} on, their new batches' checksums computed, and an
+ * incomplete write at the end removed.
  *
  * <p>A log whose end is missing is not opened ({@link DamagedSegmentException}), because it would
  * assign the same offsets again. Any other damage is noted in {@link RecoveredLog#damage}.
@@ -39,9 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class LogRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
-
-  /** Disk space that rebuilt indexes leave for the files that the directory needs to open. */
-  private static final long FREE_BYTES = 64L << 20;
 
   /**
    * How much of a log's end is read and checked after a clean stop. All of it would take minutes on
@@ -107,6 +107,7 @@ public final class LogRecovery {
   private long walkedTo;
   private long gapBeforeEnd = -1;
   private @Nullable LogDamage damage;
+  private @Nullable SegmentCheckpoint segmentCheckpoint;
 
   /**
    * @param durableEnd the records before this offset were flushed, whatever the checkpoint says
@@ -195,7 +196,10 @@ public final class LogRecovery {
     }
     List<Long> bases = bases(names, SegmentFiles.LOG);
     dropReplacementOfRestoredStart(bases);
-    removeOrphans(names, bases);
+    removeOrphans(names, Set.copyOf(bases));
+    if (names.contains(SegmentCheckpoint.FILE)) {
+      readSegmentCheckpoint();
+    }
     indexed = new HashSet<>(bases(names, SegmentFiles.INDEX));
     indexed.retainAll(Set.copyOf(bases));
     if (hadRecords && !bases.isEmpty() && bases.get(0) > checkpoint.logStart()) {
@@ -249,6 +253,25 @@ public final class LogRecovery {
         damage,
         logEnd > checkpoint.recoveryPoint() ? gapBeforeEnd : -1,
         names.stream().anyMatch(FormerSegments::isName));
+  }
+
+  /**
+   * Keeps the checkpoint of a segment only if its records are known to be flushed and committed.
+   */
+  private void readSegmentCheckpoint() throws IOException {
+    SegmentCheckpoint found = SegmentCheckpoint.read(storage, directory, checkpoint.id().topicId());
+    if (found != null
+        && found.nextOffset() <= Math.min(checkpoint.recoveryPoint(), checkpoint.highWatermark())) {
+      segmentCheckpoint = found;
+    } else {
+      SegmentCheckpoint.delete(storage, directory);
+    }
+  }
+
+  private @Nullable SegmentCheckpoint checkpointOf(long base) {
+    return segmentCheckpoint != null && segmentCheckpoint.baseOffset() == base
+        ? segmentCheckpoint
+        : null;
   }
 
   /** Notices lost transaction indexes, and protects those of earlier releases from now on. */
@@ -433,7 +456,7 @@ public final class LogRecovery {
     try {
       for (Segment segment : segments.subList(0, segments.size() - 1)) {
         Segment.IndexBytes index = segment.aborted().inMemory() == null ? null : segment.seal();
-        if (index != null && index.aborted() == null && hasRoomFor(index)) {
+        if (index != null && index.aborted() == null && FreeSpace.allowsOptionalFiles(storage)) {
           segment.storeIndex(index);
           segment.indexStored();
         }
@@ -441,10 +464,6 @@ public final class LogRecovery {
     } catch (IOException e) { // a full disk must not keep the log from opening
       LOG.debug("cannot store an index path={}/{}", storage.describe(), directory, e);
     }
-  }
-
-  private boolean hasRoomFor(Segment.IndexBytes index) throws IOException {
-    return storage.usableBytes() - FREE_BYTES > index.offsets().length + index.times().length;
   }
 
   private void removeLeftovers(List<String> names) throws IOException {
@@ -458,18 +477,20 @@ public final class LogRecovery {
   }
 
   /** Removes indexes without a segment, so that no later segment of that name uses them. */
-  private void removeOrphans(List<String> names, List<Long> bases) throws IOException {
-    for (String suffix : List.of(SegmentFiles.INDEX, SegmentFiles.TIME_INDEX)) {
+  private void removeOrphans(List<String> names, Set<Long> bases) throws IOException {
+    for (String suffix :
+        List.of(SegmentFiles.INDEX, SegmentFiles.TIME_INDEX, SegmentFiles.INDEX_PAGES)) {
       for (long base : bases(names, suffix)) {
         if (!bases.contains(base)) {
           storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, suffix)));
         }
       }
     }
+    Set<Long> withIndex = Set.copyOf(bases(names, SegmentFiles.INDEX));
     // A transaction index may belong to a segment that was replaced before it got its index.
     for (String suffix : List.of(SegmentFiles.ABORTED, SegmentFiles.ABORTED_CHECKSUM)) {
       for (long base : bases(names, suffix)) {
-        if (!bases.contains(base) || !names.contains(SegmentFiles.name(base, SegmentFiles.INDEX))) {
+        if (!bases.contains(base) || !withIndex.contains(base)) {
           storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, suffix)));
         }
       }
@@ -581,7 +602,8 @@ public final class LogRecovery {
         active.close();
       }
     }
-    walkedTo = base;
+    SegmentCheckpoint scanned = checkpointOf(base);
+    walkedTo = scanned == null ? base : scanned.nextOffset();
     SegmentLoader.Recovered recovered =
         SegmentLoader.recover(
             storage,
@@ -590,7 +612,8 @@ public final class LogRecovery {
             nextBase,
             checkpoint.recoveryPoint(),
             config.indexIntervalBytes(),
-            this::checkEpoch);
+            this::checkEpoch,
+            scanned);
     Segment segment = recovered.segment();
     gapBeforeEnd = last ? recovered.gapBeforeLast() : -1;
     keep(segment);
@@ -615,6 +638,10 @@ public final class LogRecovery {
 
   private void keep(Segment segment) {
     segments.add(segment);
+    SegmentCheckpoint stored = checkpointOf(segment.baseOffset());
+    if (stored != null) {
+      segment.checkpointed(stored);
+    }
   }
 
   /**
@@ -661,6 +688,7 @@ public final class LogRecovery {
               SegmentFiles.LOG,
               SegmentFiles.INDEX,
               SegmentFiles.TIME_INDEX,
+              SegmentFiles.INDEX_PAGES,
               SegmentFiles.ABORTED,
               SegmentFiles.ABORTED_CHECKSUM)) {
         storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, suffix)));
@@ -719,6 +747,7 @@ public final class LogRecovery {
           storage,
           directory,
           usable,
+          checkpointOf(segments.get(segments.size() - 1).baseOffset()),
           segments,
           producers,
           Math.min(checkpoint.cleanedTo(), logEnd),

@@ -12,6 +12,7 @@ import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentList;
+import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
@@ -98,6 +99,7 @@ public final class LogState {
   final CleaningState cleaning;
 
   final RemovedTombstones removedTombstones;
+  final LogCheckpoints checkpoints = new LogCheckpoints(this);
 
   /** Collects the work for the next flush. */
   FlushUnit unit;
@@ -295,6 +297,10 @@ public final class LogState {
   void overtakeFlush() {
     generation++;
     handedOver.overtake();
+  }
+
+  String snapshotPath(long offset) {
+    return AtomicFile.join(directory, SegmentFiles.name(offset, SegmentFiles.PRODUCERS));
   }
 
   /** The producer snapshots on disk, by offset, ascending. */

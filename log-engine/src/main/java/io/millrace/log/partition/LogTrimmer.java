@@ -7,6 +7,7 @@ import io.millrace.log.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.TooManyOpenFilesException;
@@ -34,6 +35,7 @@ final class LogTrimmer {
   private final SegmentedLog log;
   private final LogState state;
   private final LogHost host;
+  private final OldSnapshots oldSnapshots;
 
   /** The flush after which the last removed segment cannot come back; null without any. */
   private @Nullable FlushUnit removal;
@@ -59,6 +61,7 @@ final class LogTrimmer {
     this.log = log;
     this.state = state;
     this.host = host;
+    this.oldSnapshots = new OldSnapshots(state);
   }
 
   void truncateTo(long offset) throws IOException {
@@ -104,6 +107,7 @@ final class LogTrimmer {
     lowerOffsets(Math.min(state.offsets.logStartAcquire(), end), end);
     state.changeEpochs(state.epochs.truncatedTo(end));
     boolean cutsSnapshot = removeSnapshots(end + 1, Long.MAX_VALUE);
+    SegmentCheckpoint checkpoint = state.checkpoints.afterTruncation();
     // Sync before any new write, or a snapshot of truncated records could reappear after a crash
     // and be applied to the new ones.
     state.storage.syncDirectory(state.directory());
@@ -116,6 +120,7 @@ final class LogTrimmer {
           state.storage,
           state.directory(),
           state.producerSnapshots(),
+          checkpoint,
           kept,
           state.producers,
           state.cleaning.cleanedTo,
@@ -132,7 +137,7 @@ final class LogTrimmer {
     boolean keepsProducers =
         state.config.tier().enabled() && offset == state.segments.first().baseOffset();
     truncateFullyAndStartAt(
-        offset, keepsProducers ? AtomicFile.read(state.storage, snapshotPath(offset)) : null);
+        offset, keepsProducers ? AtomicFile.read(state.storage, state.snapshotPath(offset)) : null);
   }
 
   /**
@@ -154,13 +159,14 @@ final class LogTrimmer {
     for (int i = removed.size() - 1; i >= 0; i--) {
       remove(removed.get(i));
     }
+    SegmentCheckpoint.delete(state.storage, state.directory());
     if (producers == null) {
       removeSnapshots(0, Long.MAX_VALUE);
     } else {
       // Keep the earlier snapshots. After a crash here, the log may still begin at its former start
       // and need the snapshot at that offset.
       removeSnapshots(offset + 1, Long.MAX_VALUE);
-      AtomicFile.writeUnsynced(state.storage, snapshotPath(offset), producers);
+      AtomicFile.writeUnsynced(state.storage, state.snapshotPath(offset), producers);
     }
     state.storage.syncDirectory(state.directory());
     for (Segment segment : removed) {
@@ -177,6 +183,7 @@ final class LogTrimmer {
           state.storage,
           state.directory(),
           List.of(offset),
+          null,
           List.of(active),
           state.producers,
           0,
@@ -458,10 +465,10 @@ final class LogTrimmer {
     List<Long> snapshots;
     try {
       oldest.file();
-      snapshots = state.producerSnapshots();
-      if (tiered && !snapshots.contains(segments.get(1).baseOffset())) {
+      if (tiered && !state.storage.exists(state.snapshotPath(segments.get(1).baseOffset()))) {
         restoreSnapshot(oldest, segments.get(1).baseOffset());
       }
+      snapshots = oldSnapshots.before(segments.get(1));
     } catch (TooManyOpenFilesException e) {
       LOG.warn("{}; old segments are removed later, partition={}", e.getMessage(), state.id);
       return;
@@ -563,13 +570,9 @@ final class LogTrimmer {
     for (long offset : snapshots) {
       if (offset >= from && offset <= to) {
         any = true;
-        state.storage.delete(snapshotPath(offset));
+        state.storage.delete(state.snapshotPath(offset));
       }
     }
     return any;
-  }
-
-  private String snapshotPath(long offset) {
-    return AtomicFile.join(state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS));
   }
 }

@@ -6,12 +6,14 @@ import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.AbortedIndex;
 import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.record.CorruptRecordsException;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,7 @@ final class ProducerReplay {
    * Also finds the aborted transactions of the last segment, if they are not known.
    *
    * @param snapshots offsets of the snapshots on disk, ascending, none above the log end
+   * @param checkpoint of the last segment, or null
    * @param segments all of the log
    * @param cleanedTo everything below was compacted
    * @param nowMs used as the last activity of the producers found; later than the real time, so
@@ -38,23 +41,31 @@ final class ProducerReplay {
       LogStorage storage,
       String directory,
       List<Long> snapshots,
+      @Nullable SegmentCheckpoint checkpoint,
       List<Segment> segments,
       ProducerStateTable table,
       long cleanedTo,
       long nowMs)
       throws IOException {
     Segment last = segments.get(segments.size() - 1);
-    List<Long> before = snapshots.stream().filter(offset -> offset <= last.baseOffset()).toList();
-    AbortedIndex found = replay(storage, directory, snapshots, segments, table, cleanedTo, nowMs);
+    long newest = snapshots.isEmpty() ? -1 : snapshots.get(snapshots.size() - 1);
+    boolean usesCheckpoint = checkpoint != null && checkpoint.nextOffset() > newest;
+    AbortedIndex found =
+        checkpoint != null && usesCheckpoint
+            ? replay(checkpoint, last, table, nowMs)
+            : replay(storage, directory, snapshots, segments, table, cleanedTo, nowMs);
     table.publishTimes();
-    if (last.aborted().read() == null) {
-      boolean sawWholeSegment = before.size() == snapshots.size();
-      last.aborted()
-          .keep(
-              sawWholeSegment
-                  ? found
-                  : findAborted(storage, directory, before, segments, cleanedTo));
+    if (last.aborted().read() != null) {
+      return;
     }
+    if (!usesCheckpoint && newest > last.baseOffset()) { // the replay has missed some markers
+      List<Long> before = snapshots.stream().filter(offset -> offset <= last.baseOffset()).toList();
+      found =
+          checkpoint == null
+              ? findAborted(storage, directory, before, segments, cleanedTo)
+              : replay(checkpoint, last, openTransactions(), 0);
+    }
+    last.aborted().keep(found);
   }
 
   /** Like {@link #replay}, but keeps only the open transactions in memory. */
@@ -65,10 +76,15 @@ final class ProducerReplay {
       List<Segment> segments,
       long cleanedTo)
       throws IOException {
+    return replay(storage, directory, snapshots, segments, openTransactions(), cleanedTo, 0);
+  }
+
+  /** A table that forgets every producer without an open transaction. */
+  private static ProducerStateTable openTransactions() {
     ProducerStateTable open = new ProducerStateTable();
     open.replicatedTo(Long.MAX_VALUE);
     open.forgetBefore(Long.MAX_VALUE);
-    return replay(storage, directory, snapshots, segments, open, cleanedTo, 0);
+    return open;
   }
 
   /**
@@ -96,6 +112,19 @@ final class ProducerReplay {
       }
     }
     replay.leaveCleaned();
+    return replay.aborted;
+  }
+
+  /** Fills the table from a checkpoint. Returns all transactions that its segment has aborted. */
+  private static AbortedIndex replay(
+      SegmentCheckpoint checkpoint, Segment last, ProducerStateTable table, long nowMs)
+      throws IOException {
+    long horizon = Math.min(table.horizon(), last.nextOffset());
+    table.load(checkpoint.producers());
+    table.forgetBefore(horizon);
+    Replay replay = new Replay(table, checkpoint.nextOffset(), 0, last.baseOffset(), nowMs);
+    checkpoint.aborted().list().forEach(replay.aborted::add);
+    last.visitFrom(checkpoint.nextOffset(), replay);
     return replay.aborted;
   }
 

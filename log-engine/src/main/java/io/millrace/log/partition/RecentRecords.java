@@ -89,21 +89,24 @@ final class RecentRecords {
     if (covers(miss, segment, offset, bytes)) {
       return null;
     }
-    long from = segment.positionBefore(offset);
+    Segment.Span start = segment.spanBefore(offset);
+    long from = start.from();
     long ahead = Math.min(MAX_BYTES_AHEAD, (long) READS_AHEAD * bytes);
-    int length = (int) Math.min(Integer.MAX_VALUE, Math.max(ahead, reach(bytes)));
+    int length =
+        (int) Math.min(Integer.MAX_VALUE, start.to() - from + Math.max(ahead, reach(bytes)));
     Probe probe = new Probe(segment.baseOffset(), from, from + length, clock.monotonicNanos());
     if (!segment.file().isCached(from, length)) {
       miss = probe;
       return null;
     }
+    segment.loadIndex(probe.from, probe.to);
     hit = probe;
     return probe;
   }
 
   /**
    * Whether a read is known to need neither the disk nor a check. Uses only the kernel's last
-   * answer and the segment's index.
+   * answer and the outline of the segment's index.
    */
   boolean isInMemory(Segment segment, long offset, int bytes) throws IOException {
     return offset >= firstOffset() && covers(hit, segment, offset, bytes);
@@ -117,8 +120,8 @@ final class RecentRecords {
         || clock.monotonicNanos() - last.nanos > PartitionLog.LOADED_NANOS) {
       return false;
     }
-    long position = segment.positionBefore(offset);
-    return position >= last.from && position + reach(bytes) <= last.to;
+    Segment.Span start = segment.spanBefore(offset);
+    return start.from() >= last.from && start.to() + reach(bytes) <= last.to;
   }
 
   /** How far a read gets from the indexed position, which lies a little before its first batch. */

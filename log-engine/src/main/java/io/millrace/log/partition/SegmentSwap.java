@@ -4,14 +4,15 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Replaces segments by a cleaned one, so that a crash at any point leaves either the old ones or
@@ -70,7 +71,8 @@ public final class SegmentSwap {
 
   /** Whether all segments are in the log's list, as they were. */
   static boolean areCurrent(LogState state, List<Segment> sources) {
-    return new HashSet<>(state.segments.snapshot()).containsAll(sources);
+    return sources.stream()
+        .allMatch(source -> state.segments.floor(source.baseOffset()).equals(source));
   }
 
   /**
@@ -88,12 +90,15 @@ public final class SegmentSwap {
   }
 
   private void deleteSnapshot(long offset) throws IOException {
-    state.storage.delete(
-        AtomicFile.join(state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS)));
+    state.storage.delete(state.snapshotPath(offset));
   }
 
   /** Writes the intention; on disk when it returns. Cleaner loop. */
   public void writeIntention(LogStorage storage, String directory) throws IOException {
+    SegmentCheckpoint checkpoint = SegmentCheckpoint.read(storage, directory, state.id.topicId());
+    if (checkpoint != null && checkpoint.baseOffset() < cleaned.nextOffset()) {
+      SegmentCheckpoint.delete(storage, directory); // a cleaning can move batches and keep the end
+    }
     byte[] end = ByteBuffer.allocate(Long.BYTES).putLong(0, cleaned.nextOffset()).array();
     AtomicFile.write(storage, directory, intentionName(), end);
   }
@@ -117,12 +122,13 @@ public final class SegmentSwap {
       return false;
     }
     step = Step.INSTALLED;
+    Set<Segment> replaced = Set.copyOf(sources);
     List<Segment> next = new ArrayList<>();
     for (Segment segment : state.segments.snapshot()) {
       if (segment.equals(sources.get(0))) {
         next.add(cleaned);
       }
-      if (!sources.contains(segment)) {
+      if (!replaced.contains(segment)) {
         next.add(segment);
       }
     }

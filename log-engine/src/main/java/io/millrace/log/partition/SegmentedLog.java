@@ -506,6 +506,11 @@ public final class SegmentedLog implements PartitionLog {
     producerUpkeep().expire(nowMs, expirationMs);
   }
 
+  @Internal
+  public LogCheckpoints checkpoints() {
+    return state.checkpoints;
+  }
+
   public LogProducers producerUpkeep() {
     return new LogProducers(this, state, host);
   }

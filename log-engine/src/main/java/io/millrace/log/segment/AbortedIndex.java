@@ -49,6 +49,10 @@ public final class AbortedIndex {
     count = n + 1;
   }
 
+  int size() {
+    return count;
+  }
+
   public boolean isEmpty() {
     return count == 0;
   }

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.api.Internal;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread reads. The append loop changes them, and the flush loop the file.
  */
 public final class AbortedTransactions {
+  /** About 200 KB of the heap. */
+  private static final int MAX_IN_ACTIVE_SEGMENT = 4096;
+
   private final LogStorage storage;
   private final String directory;
   private final long baseOffset;
@@ -99,6 +103,13 @@ public final class AbortedTransactions {
       live = index;
     }
     index.add(transaction);
+  }
+
+  /** Whether the segment should be sealed, so that its transactions can leave the heap. */
+  @Internal
+  public boolean isFull() {
+    AbortedIndex index = live;
+    return index != null && index.size() >= MAX_IN_ACTIVE_SEGMENT;
   }
 
   /** The content of the file; null if no transaction was aborted. */

@@ -109,11 +109,15 @@ public final class FormerSegments {
 
   private Found readSegment(String former, long base, long offset, int maxBytes, boolean compacted)
       throws IOException {
-    SparseIndex.Stored stored = SegmentLoader.readIndex(storage, former, base);
+    IndexFiles files = new IndexFiles(storage, former, base);
+    IndexFiles.Stored stored = files.read(files.pages());
     int relative = (int) Math.min(Integer.MAX_VALUE, offset - base);
-    long start = stored == null ? 0 : stored.index().positionAtOrBefore(relative);
     try (LogFile file =
         storage.open(AtomicFile.join(former, SegmentFiles.name(base, SegmentFiles.LOG)), false)) {
+      long start =
+          stored == null
+              ? 0
+              : stored.index().floor(SparseIndex.Key.OFFSET, relative, file).position();
       BatchScanner batches = new BatchScanner(file, start, file.size());
       long wanted = offset;
       long from = -1;

@@ -1,6 +1,9 @@
 package io.millrace.log.segment;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
+import io.millrace.log.segment.SparseIndex.Entry;
+import io.millrace.log.segment.SparseIndex.Key;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
@@ -15,6 +18,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * it. The others are sealed and change only by truncation, which makes one active again.
  *
  * <p>Readers on any thread see bytes up to {@link #endPosition()}, released after the bytes were
- * appended. The file is opened when first touched; a sealed segment's index is read when first
- * needed and may be dropped under memory pressure.
+ * appended. The file is opened when first touched; the outline of a sealed segment's index is read
+ * when first needed and may be dropped under memory pressure.
  */
 @SingleWriter
 public final class Segment {
@@ -53,6 +58,14 @@ public final class Segment {
   /** Where checked batches end. */
   public record Checked(long position, long nextOffset) {}
 
+  /** A range of positions. */
+  @Internal
+  public record Span(long from, long to) {}
+
+  private static final List<String> RENAMED_FILES =
+      List.of(
+          SegmentFiles.LOG, SegmentFiles.INDEX, SegmentFiles.TIME_INDEX, SegmentFiles.INDEX_PAGES);
+
   private static final long UNKNOWN = Long.MIN_VALUE;
 
   private static final VarHandle END;
@@ -69,14 +82,15 @@ public final class Segment {
   private final String directory;
   private final long baseOffset;
   private volatile @Nullable WriteBehindFile file;
-  private volatile @Nullable SparseIndex liveIndex;
-  private volatile SoftReference<SparseIndex> storedIndex = new SoftReference<>(null);
+  private volatile @Nullable SegmentIndex liveIndex;
+  private volatile SoftReference<SegmentIndex> storedIndex = new SoftReference<>(null);
   private volatile long maxTimestamp =
       -1; // UNKNOWN until asked for, in a sealed segment found at start
   private volatile long nextOffset;
   private volatile boolean deleted;
   private volatile boolean renamed;
-  private volatile @Nullable SparseIndex pinnedIndex;
+  private volatile long checkpointedPosition;
+  private volatile @Nullable SegmentIndex pinnedIndex;
 
   private final AbortedTransactions aborted;
 
@@ -102,7 +116,7 @@ public final class Segment {
   public static Segment create(LogStorage storage, String directory, long baseOffset)
       throws IOException {
     Segment segment = new Segment(storage, directory, baseOffset);
-    segment.liveIndex = new SparseIndex();
+    segment.liveIndex = segment.indexFiles().newIndex();
     segment.file().truncate(0);
     return segment;
   }
@@ -114,7 +128,10 @@ public final class Segment {
   public static Segment beginCleaned(LogStorage storage, String directory, long baseOffset)
       throws IOException {
     Segment segment = new Segment(storage, directory, baseOffset);
-    segment.liveIndex = new SparseIndex();
+    segment.liveIndex =
+        new SegmentIndex(
+            baseOffset,
+            new IndexPages(storage, segment.path(SegmentFiles.INDEX_PAGES + SegmentFiles.CLEANED)));
 
     segment.file =
         new WriteBehindFile(
@@ -143,7 +160,7 @@ public final class Segment {
       long size,
       long nextOffset,
       long maxTimestamp,
-      SparseIndex index,
+      SegmentIndex index,
       long firstTimestamp) {
     Segment segment = new Segment(storage, directory, baseOffset);
     segment.nextOffset = nextOffset;
@@ -165,6 +182,10 @@ public final class Segment {
 
   private String path(String suffix) {
     return AtomicFile.join(directory, SegmentFiles.name(baseOffset, suffix));
+  }
+
+  private IndexFiles indexFiles() {
+    return new IndexFiles(storage, directory, baseOffset);
   }
 
   /** The file, opened at the first call. Only opening it takes a lock. */
@@ -200,32 +221,34 @@ public final class Segment {
 
   /** The largest timestamp, or -1. */
   public long maxTimestamp() throws IOException {
-    long known = maxTimestamp;
-    if (known == UNKNOWN) {
-      load();
-      known = maxTimestamp;
+    if (maxTimestamp == UNKNOWN) {
+      OptionalLong stored = indexFiles().maxTimestamp(file(), endPosition(), nextOffset);
+      if (stored.isEmpty()) {
+        load();
+      } else if (pinnedIndex == null) {
+        maxTimestamp = stored.getAsLong();
+      }
     }
-    return known;
+    return maxTimestamp;
   }
 
   /**
    * Loads the index and the largest timestamp. If the segment was pinned meanwhile, the files may
    * belong to its replacement, so the pinned values are used.
    */
-  private SparseIndex load() throws IOException {
-    SparseIndex.Stored stored;
+  private SegmentIndex load() throws IOException {
+    IndexFiles.Stored stored;
     try {
-      stored =
-          SegmentLoader.readOrRebuild(
-              storage, directory, baseOffset, nextOffset, file(), endPosition());
+      IndexPages pages = deleted ? new IndexPages(storage, null) : indexFiles().pages();
+      stored = SegmentLoader.readOrRebuild(indexFiles(), pages, nextOffset, file(), endPosition());
     } catch (IOException e) {
-      SparseIndex pinned = pinnedIndex;
+      SegmentIndex pinned = pinnedIndex;
       if (pinned != null) {
         return pinned;
       }
       throw e;
     }
-    SparseIndex pinned = pinnedIndex;
+    SegmentIndex pinned = pinnedIndex;
     if (pinned != null) {
       return pinned;
     }
@@ -242,21 +265,21 @@ public final class Segment {
    */
   public void pin() throws IOException {
     file();
-    SparseIndex index = index();
+    SegmentIndex index = index();
     maxTimestamp();
     pinnedIndex = index;
   }
 
-  private SparseIndex index() throws IOException {
-    SparseIndex live = liveIndex;
+  private SegmentIndex index() throws IOException {
+    SegmentIndex live = liveIndex;
     if (live != null) {
       return live;
     }
-    SparseIndex pinned = pinnedIndex;
+    SegmentIndex pinned = pinnedIndex;
     if (pinned != null) {
       return pinned;
     }
-    SparseIndex index = storedIndex.get();
+    SegmentIndex index = storedIndex.get();
     return index == null ? load() : index;
   }
 
@@ -267,7 +290,31 @@ public final class Segment {
 
   /** Where an indexed batch lies that begins at or before an offset. */
   public long positionBefore(long offset) throws IOException {
-    return index().positionAtOrBefore(relative(offset));
+    return indexedAtOrBefore(offset).position();
+  }
+
+  /** The range in which {@link #positionBefore} lies. Reads neither records nor index pages. */
+  @Internal
+  public Span spanBefore(long offset) throws IOException {
+    return index().spanOf(relative(offset));
+  }
+
+  /** Brings the index for a range into the page cache, so that reads there need no disk for it. */
+  @Internal
+  public void loadIndex(long from, long to) throws IOException {
+    index().pages().load(from, Math.min(to, endPosition()));
+  }
+
+  private Entry indexed(Key key, long atMost) throws IOException {
+    return index().floor(key, atMost, file());
+  }
+
+  private Entry indexedAtOrBefore(long offset) throws IOException {
+    return indexed(Key.OFFSET, relative(offset));
+  }
+
+  private Checked startOf(Entry entry) {
+    return new Checked(entry.position(), baseOffset + entry.relativeOffset());
   }
 
   /** Where the first batch begins, as if the ones before it were checked. */
@@ -278,13 +325,14 @@ public final class Segment {
   /** An indexed position about the given number of bytes before the end. */
   public Checked startOfLast(long bytes) throws IOException {
     long position = endPosition() - bytes;
-    return position <= 0 ? start() : index().placeAtOrBefore((int) position, baseOffset);
+    return position <= 0 ? start() : startOf(indexed(Key.POSITION, position));
   }
 
   /** Finds the first batch that ends at or after an offset, or null. */
   public @Nullable Place find(long offset) throws IOException {
-    BatchScanner batches = scanFrom(offset);
-    long minOffset = indexedOffsetBefore(offset);
+    Checked start = startOf(indexedAtOrBefore(offset));
+    BatchScanner batches = new BatchScanner(file(), start.position(), endPosition());
+    long minOffset = start.nextOffset();
     while (batches.next()) {
       if (batches.lastOffset() >= offset) {
         return new Place(
@@ -297,7 +345,7 @@ public final class Segment {
 
   /** Walks the batches from an indexed one at or before an offset on. */
   public BatchScanner scanFrom(long offset) throws IOException {
-    return new BatchScanner(file(), index().positionAtOrBefore(relative(offset)), endPosition());
+    return new BatchScanner(file(), positionBefore(offset), endPosition());
   }
 
   /** Receives batches in order. */
@@ -328,10 +376,6 @@ public final class Segment {
     }
   }
 
-  private long indexedOffsetBefore(long offset) throws IOException {
-    return baseOffset + index().offsetAtOrBefore(relative(offset));
-  }
-
   private int relative(long offset) {
     return (int) Math.max(-1, Math.min(Integer.MAX_VALUE, offset - baseOffset));
   }
@@ -359,37 +403,33 @@ public final class Segment {
     if (first.position() < written) {
       wanted = Math.min(wanted, written); // the next read gets the rest from memory
     }
-    SparseIndex index = index();
-    // All batches before the lower of these two indexed positions are selected anyway, so the scan
-    // starts there.
-    long jump =
-        Math.min(
-            index.positionAtOrBeforePosition((int) wanted - 1),
-            index.positionAtOrBefore(relative(upToOffset)));
-    try {
-      return selectFrom(Math.max(first.position(), jump), first, wanted, upToOffset, minOneBatch);
-    } catch (IOException e) {
-      if (jump <= first.position()) {
-        throw e;
-      }
-      // The batch at the jump cannot be read. The ones before it may be.
-      return selectFrom(first.position(), first, wanted, upToOffset, minOneBatch);
+    // All batches before this indexed one are selected anyway, so the scan starts there.
+    Checked jump = startOf(indexed(Key.POSITION, wanted - 1));
+    if (jump.nextOffset() > upToOffset) {
+      jump = startOf(indexedAtOrBefore(upToOffset));
     }
+    if (jump.position() > first.position()) {
+      try {
+        return selectFrom(jump, first, wanted, upToOffset, minOneBatch);
+      } catch (IOException e) {
+        // The batch at the jump cannot be read. The ones before it may be.
+      }
+    }
+    return selectFrom(
+        new Checked(first.position(), first.minOffset()), first, wanted, upToOffset, minOneBatch);
   }
 
   /**
-   * @param start where a batch begins; everything between the first batch and this one is wanted
+   * @param from where a batch begins; everything between the first batch and this one is wanted
    */
   private @Nullable Run selectFrom(
-      long start, Place first, long wanted, long upToOffset, boolean minOneBatch)
+      Checked from, Place first, long wanted, long upToOffset, boolean minOneBatch)
       throws IOException {
+    long start = from.position();
     BatchScanner batches = new BatchScanner(file(), start, endPosition());
     long stop = start;
     // From the index: the checksum of the batch at the start does not cover its base offset.
-    long next =
-        start == first.position()
-            ? first.minOffset()
-            : index().placeAtOrBefore((int) start, baseOffset).nextOffset();
+    long next = from.nextOffset();
     while (hasNext(batches, stop > start)
         && batches.baseOffset() >= next
         && batches.lastOffset() < upToOffset) {
@@ -454,7 +494,7 @@ public final class Segment {
 
   /** An indexed position before the batch that holds an offset. */
   private Checked startBefore(long offset) throws IOException {
-    return new Checked(positionBefore(offset - 1), indexedOffsetBefore(offset - 1));
+    return startOf(indexedAtOrBefore(offset - 1));
   }
 
   /**
@@ -519,8 +559,9 @@ public final class Segment {
   /** The same within a limit on memory. Throws like {@link ReadMemory.Lease#take}. */
   public @Nullable Timed findTimestamp(long timestamp, long fromOffset, ReadMemory memory)
       throws IOException {
+    long older = timestamp < 0 ? 0 : indexed(Key.TIMESTAMP, timestamp - 1).position();
     BatchScanner batches =
-        new BatchScanner(file(), index().positionForTimestamp(timestamp), endPosition());
+        new BatchScanner(file(), Math.max(older, positionBefore(fromOffset)), endPosition());
     while (batches.next()) {
       if (batches.maxTimestamp() < timestamp || batches.lastOffset() < fromOffset) {
         continue;
@@ -567,12 +608,14 @@ public final class Segment {
     if (firstAppendMs < 0) {
       firstAppendMs = nowMs;
     }
-    SparseIndex index = liveIndex;
+    SegmentIndex index = liveIndex;
     if (index == null) {
       throw new IllegalStateException("segment " + baseOffset + " is sealed");
     }
     if (stagedPosition - lastIndexed > indexInterval) {
-      index.add((int) (batchBaseOffset - baseOffset), (int) stagedPosition, stagedMaxTimestamp);
+      index.add(
+          new Entry(
+              (int) (batchBaseOffset - baseOffset), (int) stagedPosition, stagedMaxTimestamp));
       lastIndexed = stagedPosition;
     }
     stagedPosition += size;
@@ -632,15 +675,16 @@ public final class Segment {
 
   /** Seals the segment. The index stays in memory until it is stored and no longer needed. */
   public @Nullable IndexBytes seal() {
-    SparseIndex index = liveIndex;
+    SegmentIndex index = liveIndex;
     if (index == null) {
       return null;
     }
 
     IndexBytes bytes =
         new IndexBytes(
-            index.encodeOffsets(),
-            index.encodeTimes(stagedMaxTimestamp, (int) (nextOffset - baseOffset)),
+            IndexFiles.encodeOffsets(index.outline()),
+            IndexFiles.encodeTimes(
+                index.outline(), stagedMaxTimestamp, (int) (nextOffset - baseOffset)),
             aborted.encode());
     storedIndex = new SoftReference<>(index);
     return bytes;
@@ -648,6 +692,7 @@ public final class Segment {
 
   /** Writes the index files; durable after the directory's sync. Blocking: flush loop. */
   public void storeIndex(IndexBytes bytes) throws IOException {
+    indexFiles().pages().force();
     AtomicFile.updateUnsynced(storage, path(SegmentFiles.INDEX), bytes.offsets());
     AtomicFile.updateUnsynced(storage, path(SegmentFiles.TIME_INDEX), bytes.times());
   }
@@ -656,6 +701,34 @@ public final class Segment {
   public void indexStored() {
     liveIndex = null;
     aborted.stored();
+  }
+
+  /**
+   * A checkpoint at the end of this active segment; null if something about it is unknown.
+   *
+   * @param leaderEpoch of the last batch; -1 if that batch is before the log start
+   */
+  @Internal
+  public @Nullable SegmentCheckpoint checkpoint(int leaderEpoch, byte[] producers) {
+    SegmentIndex index = liveIndex;
+    AbortedIndex transactions = aborted.inMemory();
+    if (index == null || transactions == null) {
+      return null;
+    }
+    SegmentEnd end = new SegmentEnd(endPosition(), nextOffset, leaderEpoch, maxTimestamp);
+    return new SegmentCheckpoint(
+        baseOffset, end, firstAppendMs, index.outline(), transactions, producers);
+  }
+
+  /** Notes that a checkpoint of this segment is on the disk. Any thread. */
+  @Internal
+  public void checkpointed(SegmentCheckpoint stored) {
+    checkpointedPosition = stored.position();
+  }
+
+  @Internal
+  public long bytesAfterCheckpoint() {
+    return endPosition() - checkpointedPosition;
   }
 
   /** The batches before an offset, without the one that holds it. */
@@ -676,11 +749,10 @@ public final class Segment {
   }
 
   private Rest before(long offset, boolean endsAtReadError) throws IOException {
-    SparseIndex index = index();
     // Start at the second-to-last indexed batch before the offset: the last one may itself be
     // truncated, and then the batch before it determines the new end.
-    int last = index.entryAtOrBefore(relative(offset - 1)).relativeOffset();
-    SparseIndex.Entry start = index.entryAtOrBefore(last - 1);
+    int last = indexedAtOrBefore(offset - 1).relativeOffset();
+    Entry start = indexed(Key.OFFSET, last - 1);
     long next = baseOffset + start.relativeOffset();
     long timestamp = start.maxTimestampBefore();
     BatchScanner batches = new BatchScanner(file(), start.position(), endPosition());
@@ -702,7 +774,7 @@ public final class Segment {
    */
   public Segment truncatedTo(long offset) throws IOException {
     Rest rest = before(offset);
-    SparseIndex index = index().truncatedTo((int) rest.size());
+    SegmentIndex index = index().truncatedTo((int) rest.size(), file());
     AbortedIndex before = aborted.read();
     END.setRelease(this, rest.size());
     file().truncate(rest.size());
@@ -733,8 +805,7 @@ public final class Segment {
     file(); // a reader that holds this segment must find it open
     deleted = true;
     renamed = true;
-    for (String suffix :
-        new String[] {SegmentFiles.LOG, SegmentFiles.INDEX, SegmentFiles.TIME_INDEX}) {
+    for (String suffix : RENAMED_FILES) {
       if (storage.exists(path(suffix))) {
         storage.rename(path(suffix), path(suffix) + SegmentFiles.DELETED);
       }
@@ -753,8 +824,7 @@ public final class Segment {
   /** Removes what {@link #markDeleted} renamed. Flush loop. */
   public void removeDeleted() throws IOException {
     close();
-    for (String suffix :
-        new String[] {SegmentFiles.LOG, SegmentFiles.INDEX, SegmentFiles.TIME_INDEX}) {
+    for (String suffix : RENAMED_FILES) {
       storage.delete(path(suffix) + SegmentFiles.DELETED);
     }
   }
@@ -768,6 +838,7 @@ public final class Segment {
     aborted.takeFileOf(replaced.aborted);
     storage.delete(path(SegmentFiles.INDEX));
     storage.delete(path(SegmentFiles.TIME_INDEX));
+    index().pages().moveTo(path(SegmentFiles.INDEX_PAGES));
     storage.rename(path(SegmentFiles.LOG + SegmentFiles.CLEANED), path(SegmentFiles.LOG));
   }
 
@@ -780,6 +851,7 @@ public final class Segment {
   public void discardCleaned() throws IOException {
     close();
     storage.delete(path(SegmentFiles.LOG + SegmentFiles.CLEANED));
+    storage.delete(path(SegmentFiles.INDEX_PAGES + SegmentFiles.CLEANED));
   }
 
   /** Whether it was removed from the log, and so needs no flush. */

@@ -10,6 +10,9 @@ public final class SegmentFiles {
   public static final String TIME_INDEX = ".timeindex";
   public static final String ABORTED = ".txnindex";
 
+  /** See {@link IndexPages}. */
+  @Internal public static final String INDEX_PAGES = ".pages";
+
   /** Shows that the segment has a transaction index, and which. See {@link AbortedTransactions}. */
   @Internal public static final String ABORTED_CHECKSUM = ABORTED + ".crc";
 

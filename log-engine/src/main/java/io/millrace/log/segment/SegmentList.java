@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public final class SegmentList {
 
   /** All segments now; a snapshot. Any thread. */
   public List<Segment> snapshot() {
-    return List.of(acquire());
+    return Collections.unmodifiableList(Arrays.asList(acquire()));
   }
 
   /** The same object as long as no segment was added or removed. Any thread. */
@@ -105,7 +106,7 @@ public final class SegmentList {
 
   /** The segment after another, or null. Any thread. */
   public @Nullable Segment after(Segment segment) {
-    for (Segment each : acquire()) {
+    for (Segment each : from(segment.baseOffset())) {
       if (each.baseOffset() > segment.baseOffset()) {
         return each;
       }

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.api.Internal;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
@@ -13,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads segments from their files: quickly after a clean stop, by checking every batch after a
- * crash.
+ * Loads segments from their files: quickly after a clean stop, by checking the newest batches after
+ * a crash.
  */
 public final class SegmentLoader {
 
@@ -48,10 +49,7 @@ public final class SegmentLoader {
    */
   public static boolean isIndexed(LogStorage storage, String directory, long baseOffset)
       throws IOException {
-    return storage.exists(
-            AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.INDEX)))
-        && storage.exists(
-            AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.TIME_INDEX)));
+    return new IndexFiles(storage, directory, baseOffset).exist();
   }
 
   /** Whether a segment's file has no bytes. */
@@ -72,14 +70,14 @@ public final class SegmentLoader {
   public static void checkEnd(
       LogStorage storage, String directory, long baseOffset, long nextOffset) throws IOException {
     String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.LOG));
-    int last = lastIndexed(storage, directory, baseOffset);
+    int last = new IndexFiles(storage, directory, baseOffset).lastPosition();
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
       long end = size == 0 ? baseOffset : endOfBatches(file, last, size);
       if (end == nextOffset) {
         return;
       }
-      Walk walk = new Walk(baseOffset, REBUILD_INTERVAL);
+      Walk walk = new Walk(baseOffset, REBUILD_INTERVAL, new IndexPages(storage, null));
       String problem = walk.runFlushed(new BatchScanner(file, 0, size), Long.MAX_VALUE);
       if (walk.end == size && walk.nextOffset == nextOffset) {
         return; // only the index is damaged
@@ -91,27 +89,6 @@ public final class SegmentLoader {
               + ": flushed batches up to offset "
               + nextOffset
               + " are missing");
-    }
-  }
-
-  /**
-   * Where the last indexed batch begins, 0 without an index. Unchecked: after a crash all of a
-   * node's segments are looked at, and reading their whole indexes would take minutes.
-   */
-  private static int lastIndexed(LogStorage storage, String directory, long baseOffset)
-      throws IOException {
-    String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.INDEX));
-    if (!storage.exists(path)) {
-      return 0;
-    }
-    try (LogFile file = storage.open(path, false)) {
-      ByteBuffer position = ByteBuffer.allocate(Integer.BYTES);
-      long at = file.size() - SparseIndex.CHECKSUM_BYTES - Integer.BYTES;
-      return at > 0 && file.read(position, at) == Integer.BYTES
-          ? Math.max(0, position.getInt(0))
-          : 0;
-    } catch (IOException e) {
-      return 0;
     }
   }
 
@@ -158,7 +135,8 @@ public final class SegmentLoader {
   public static @Nullable Segment openActive(
       LogStorage storage, String directory, long baseOffset, boolean hasAborted, long nowMs)
       throws IOException {
-    SparseIndex.Stored stored = readIndex(storage, directory, baseOffset);
+    IndexFiles files = new IndexFiles(storage, directory, baseOffset);
+    IndexFiles.Stored stored = files.read(files.pages());
     if (stored == null) {
       return null;
     }
@@ -213,6 +191,26 @@ public final class SegmentLoader {
       int indexInterval,
       BatchVisitor visitor)
       throws IOException {
+    return recover(
+        storage, directory, baseOffset, nextBase, recoveryPoint, indexInterval, visitor, null);
+  }
+
+  /**
+   * The same, but scans only what follows a checkpoint of the segment.
+   *
+   * @param checkpoint must end at or below the recovery point
+   */
+  @Internal
+  public static Recovered recover(
+      LogStorage storage,
+      String directory,
+      long baseOffset,
+      long nextBase,
+      long recoveryPoint,
+      int indexInterval,
+      BatchVisitor visitor,
+      @Nullable SegmentCheckpoint checkpoint)
+      throws IOException {
     String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.LOG));
     storage.delete(AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.INDEX)));
     storage.delete(
@@ -222,10 +220,15 @@ public final class SegmentLoader {
         AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED_CHECKSUM)));
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
-      Walk walk = new Walk(baseOffset, indexInterval);
+      Walk walk =
+          new Walk(
+              baseOffset, indexInterval, new IndexFiles(storage, directory, baseOffset).pages());
+      if (checkpoint != null) {
+        walk.skipTo(checkpoint);
+      }
       String problem;
       try {
-        problem = walk.run(new BatchScanner(file, 0, size), recoveryPoint, visitor);
+        problem = walk.run(new BatchScanner(file, walk.end, size), recoveryPoint, visitor);
       } catch (IOException e) {
         if (walk.nextOffset >= recoveryPoint) {
           throw e; // not to be cut off as torn: it may have been flushed after the checkpoint
@@ -280,50 +283,26 @@ public final class SegmentLoader {
   /**
    * A sealed segment's index from its files; when they are missing or damaged, from its batches.
    */
-  static SparseIndex.Stored readOrRebuild(
-      LogStorage storage,
-      String directory,
-      long baseOffset,
-      long nextOffset,
-      LogFile file,
-      long end)
+  static IndexFiles.Stored readOrRebuild(
+      IndexFiles files, IndexPages pages, long nextOffset, LogFile file, long end)
       throws IOException {
-    SparseIndex.Stored stored = readIndex(storage, directory, baseOffset);
+    long baseOffset = files.baseOffset();
+    IndexFiles.Stored stored = files.read(pages);
     // An index from a stop, when the segment was shorter, would make retention delete it early.
     if (stored != null && baseOffset + stored.relativeEnd() == nextOffset) {
       return stored;
     }
-    Walk walk = new Walk(baseOffset, REBUILD_INTERVAL);
+    Walk walk = new Walk(baseOffset, REBUILD_INTERVAL, pages);
     String problem = walk.runFlushed(new BatchScanner(file, 0, end), 0);
     if (walk.end < end) {
-      String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.LOG));
+      String path =
+          AtomicFile.join(files.directory(), SegmentFiles.name(baseOffset, SegmentFiles.LOG));
       throw new DamagedSegmentException(
           walk.nextOffset,
-          damaged(storage, path, walk.end, walk.nextOffset) + " (" + problem + ")");
+          damaged(files.storage(), path, walk.end, walk.nextOffset) + " (" + problem + ")");
     }
-    return new SparseIndex.Stored(
+    return new IndexFiles.Stored(
         walk.index, walk.maxTimestamp, (int) (walk.nextOffset - baseOffset));
-  }
-
-  /** A sealed segment's index from its files, or null when they are missing or unusable. */
-  static SparseIndex.@Nullable Stored readIndex(
-      LogStorage storage, String directory, long baseOffset) {
-    String offsetPath =
-        AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.INDEX));
-    String timePath =
-        AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.TIME_INDEX));
-    try {
-      byte[] offsets = AtomicFile.read(storage, offsetPath);
-      byte[] times = AtomicFile.read(storage, timePath);
-      return offsets == null || times == null ? null : SparseIndex.decode(offsets, times);
-    } catch (IOException | IllegalArgumentException e) {
-      LOG.warn(
-          "index is damaged and will be rebuilt path={}/{} reason={}",
-          storage.describe(),
-          offsetPath,
-          e.getMessage());
-      return null;
-    }
   }
 
   /** The aborted transactions in a file, or null when it is missing, damaged or out of date. */
@@ -355,7 +334,7 @@ public final class SegmentLoader {
   private static final class Walk {
     private final long baseOffset;
     private final int indexInterval;
-    private final SparseIndex index = new SparseIndex();
+    private final SegmentIndex index;
     private long nextOffset;
     private long maxTimestamp = -1;
     private long firstTimestamp = -1;
@@ -364,10 +343,25 @@ public final class SegmentLoader {
     private long gapBeforeLast = -1;
     private boolean hasMarkers;
 
-    Walk(long baseOffset, int indexInterval) {
+    Walk(long baseOffset, int indexInterval, IndexPages pages) {
+      this.index = new SegmentIndex(baseOffset, pages);
       this.baseOffset = baseOffset;
       this.nextOffset = baseOffset;
       this.indexInterval = indexInterval;
+    }
+
+    /** Continues as if the batches before a checkpoint had been walked. */
+    void skipTo(SegmentCheckpoint checkpoint) {
+      SparseIndex outline = checkpoint.outline();
+      for (int i = 0; i < outline.size(); i++) {
+        index.add(outline.get(i));
+      }
+      lastIndexed = outline.get(outline.size() - 1).position();
+      end = checkpoint.position();
+      nextOffset = checkpoint.nextOffset();
+      maxTimestamp = checkpoint.end().maxTimestamp();
+      firstTimestamp = checkpoint.firstAppendMs();
+      hasMarkers = !checkpoint.aborted().isEmpty();
     }
 
     /** Walks as far as batches are good; returns what is wrong with the next. */
@@ -417,7 +411,9 @@ public final class SegmentLoader {
 
     private void take(BatchScanner batch) {
       if (batch.position() - lastIndexed > indexInterval) {
-        index.add((int) (batch.baseOffset() - baseOffset), (int) batch.position(), maxTimestamp);
+        index.add(
+            new SparseIndex.Entry(
+                (int) (batch.baseOffset() - baseOffset), (int) batch.position(), maxTimestamp));
         lastIndexed = batch.position();
       }
       if (firstTimestamp < 0) {

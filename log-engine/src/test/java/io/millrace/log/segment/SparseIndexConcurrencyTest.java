@@ -4,6 +4,7 @@ import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
 import io.millrace.concurrent.Race;
+import io.millrace.log.segment.SparseIndex.Key;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,11 @@ final class SparseIndexConcurrencyTest {
 
   /** Entry i: offset 10 i, position 100 i, timestamp 1000 i. */
   private static void add(SparseIndex index, int i) {
-    index.add(10 * i, 100 * i, 1000L * i);
+    index.add(new SparseIndex.Entry(10 * i, 100 * i, 1000L * i));
+  }
+
+  private static int position(SparseIndex index, Key key, long value) {
+    return index.get(index.floor(key, value)).position();
   }
 
   @Test
@@ -31,16 +36,16 @@ final class SparseIndexConcurrencyTest {
                 add(index, 16);
               },
               () -> {
-                int byOffset = index.positionAtOrBefore(160);
+                int byOffset = position(index, Key.OFFSET, 160);
                 check(byOffset >= 1400 && byOffset <= 1600, "by offset: " + byOffset);
-                int byPosition = index.positionAtOrBeforePosition(1600);
+                int byPosition = position(index, Key.POSITION, 1600);
                 check(byPosition >= byOffset, "the position decreased: " + byPosition);
               },
               () -> {
-                int byTime = index.positionForTimestamp(15_500);
+                int byTime = position(index, Key.TIMESTAMP, 15_500);
                 check(byTime == 1400 || byTime == 1500, "by time: " + byTime);
               });
-          check(index.positionAtOrBefore(160) == 1600, "the last entry is there");
+          check(position(index, Key.OFFSET, 160) == 1600, "the last entry is there");
         });
   }
 
@@ -69,7 +74,7 @@ final class SparseIndexConcurrencyTest {
     private void look() {
       found = Integer.MAX_VALUE;
       for (int i = 0; i < 20; i++) {
-        found = Math.min(found, index.positionAtOrBefore(1_000));
+        found = Math.min(found, position(index, Key.OFFSET, 1_000));
       }
     }
 

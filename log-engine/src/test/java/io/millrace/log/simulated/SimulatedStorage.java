@@ -76,6 +76,8 @@ public final class SimulatedStorage implements LogStorage {
   private @Nullable String readOnly;
   private long limit = Long.MAX_VALUE;
   private long forces;
+  private long bytesRead;
+  private long namesListed;
   private int openFiles;
   private long changesLeft = Long.MAX_VALUE;
   private boolean died;
@@ -198,6 +200,15 @@ public final class SimulatedStorage implements LogStorage {
 
   public long usedBytes() {
     return sizeOf(root);
+  }
+
+  public long bytesRead() {
+    return bytesRead;
+  }
+
+  /** How many names all listings of directories have returned. */
+  public long namesListed() {
+    return namesListed;
   }
 
   public long forces() {
@@ -391,6 +402,7 @@ public final class SimulatedStorage implements LogStorage {
   public List<String> list(String path) throws IOException {
     checkAccess(path);
     count(Access.READ);
+    namesListed += directory(path).names.size();
     return List.copyOf(directory(path).names.keySet());
   }
 
@@ -554,6 +566,7 @@ public final class SimulatedStorage implements LogStorage {
           throw new IOException("read of " + name + "/" + path + " failed: simulated bad sector");
         }
       }
+      bytesRead += bytes;
       into.put(content.bytes, (int) Math.min(position, content.bytes.length), bytes);
       return bytes;
     }

@@ -1,0 +1,101 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.partition.LogCheckpoints;
+import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.storage.FreeSpace;
+import io.millrace.log.storage.LogStorage;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * Chooses the logs of a directory whose active segments get a new checkpoint, and writes these in
+ * the background. No acknowledgement waits for them.
+ *
+ * <p>The logs with the most new bytes come first, and each further log of a round needs more bytes
+ * than the one before. So the number of files grows only with the square root of the traffic, and
+ * every log gets its turn when the traffic ends.
+ */
+@ConfinedTo("the append loop, except for the writing")
+final class SegmentCheckpointer {
+
+  private static final int BACKLOG_STEP_BYTES = 16 << 10;
+  private static final int MAX_ROUND_HEAP_BYTES = 2 << 20;
+
+  private record Backlog(SegmentedLog log, long bytes) {}
+
+  private record Taken(LogCheckpoints.Pending checkpoint, long round) {}
+
+  private final LogStorage storage;
+  private final FlushLoopWork disk;
+  private final Map<SegmentedLog, Taken> taken = new LinkedHashMap<>();
+  private long round;
+  private volatile boolean writing;
+
+  SegmentCheckpointer(LogStorage storage, FlushLoopWork disk) {
+    this.storage = storage;
+    this.disk = disk;
+  }
+
+  /**
+   * Begins a round, unless the disk is still busy with the last. No log may have staged batches.
+   */
+  void take(Collection<SegmentedLog> logs) {
+    if (writing) {
+      return;
+    }
+    round++;
+    // Without flush.before.ack, a log needs a second round. A stuck log must not block the others.
+    taken.values().removeIf(old -> old.round() < round - 1);
+    List<Backlog> backlogs =
+        logs.stream()
+            .filter(log -> !taken.containsKey(log))
+            .map(log -> new Backlog(log, log.checkpoints().backlogBytes()))
+            .filter(backlog -> backlog.bytes() > 0)
+            .sorted(Comparator.comparingLong(Backlog::bytes).reversed())
+            .toList();
+    long heapBytes = taken.values().stream().mapToLong(old -> old.checkpoint().heapBytes()).sum();
+    long neededBytes = 0;
+    for (Backlog backlog : backlogs) {
+      if (backlog.bytes() < neededBytes || heapBytes >= MAX_ROUND_HEAP_BYTES) {
+        break;
+      }
+      LogCheckpoints.Pending checkpoint = backlog.log().checkpoints().take();
+      if (checkpoint != null) {
+        taken.put(backlog.log(), new Taken(checkpoint, round));
+        heapBytes += checkpoint.heapBytes();
+        neededBytes += BACKLOG_STEP_BYTES;
+      }
+    }
+  }
+
+  /** Writes the checkpoints that are ready. The offsets must have been queued for the disk. */
+  void write() {
+    if (writing) {
+      return;
+    }
+    Queue<LogCheckpoints.Pending> ready = new ArrayDeque<>();
+    taken.values().removeIf(each -> each.checkpoint().isReady() && ready.add(each.checkpoint()));
+    if (!ready.isEmpty()) {
+      writing = true;
+      disk.run(
+          () -> writeNext(FreeSpace.allowsOptionalFiles(storage) ? ready : new ArrayDeque<>()));
+    }
+  }
+
+  /** Each file is a task of its own, so that other work on the flush loop can go between. */
+  private void writeNext(Queue<LogCheckpoints.Pending> left) {
+    LogCheckpoints.Pending next = left.poll();
+    if (next == null) {
+      writing = false;
+    } else {
+      disk.run(() -> writeNext(left));
+      next.write();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.millrace.log.partition;
+
+import io.millrace.api.Internal;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link SegmentCheckpoint} of one log. A checkpoint is taken at the end of the log, and
+ * written when its records are committed and below the recovery point. So a start can use the
+ * checkpoint at once, and an ordinary truncation does not reach it.
+ */
+@Internal
+@ConfinedTo("the append loop, except for the writing")
+public final class LogCheckpoints {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogCheckpoints.class);
+
+  /** A checkpoint is replaced only after this many times its size was appended. */
+  private static final int BYTES_PER_STORED_BYTE = 4;
+
+  private final LogState state;
+  private volatile int storedBytes;
+
+  LogCheckpoints(LogState state) {
+    this.state = state;
+  }
+
+  /** How many bytes a new checkpoint would save a start; 0 if that is not worth the write. */
+  public long backlogBytes() {
+    long bytes = state.isOffline() ? 0 : state.segments.active().bytesAfterCheckpoint();
+    return bytes > (long) BYTES_PER_STORED_BYTE * storedBytes ? bytes : 0;
+  }
+
+  /** Takes a checkpoint. Everything staged must be written. */
+  public @Nullable Pending take() {
+    Segment active = state.segments.active();
+    assert active.nextOffset() == state.nextOffset : "batches are staged in " + state.path();
+    int epoch = state.epochs.epochAt(state.nextOffset - 1);
+    SegmentCheckpoint taken = active.checkpoint(epoch, state.producers.encode());
+    return taken == null ? null : new Pending(active, taken);
+  }
+
+  /**
+   * Deletes the checkpoint, unless it fits the active segment. Call this after a truncation, and
+   * sync the directory before the next append.
+   *
+   * @return the checkpoint that is left
+   */
+  @Nullable SegmentCheckpoint afterTruncation() throws IOException {
+    SegmentCheckpoint stored =
+        SegmentCheckpoint.read(state.storage, state.directory(), state.id.topicId());
+    if (stored == null || stored.baseOffset() != state.segments.active().baseOffset()) {
+      SegmentCheckpoint.delete(state.storage, state.directory());
+      return null;
+    }
+    state.segments.active().checkpointed(stored);
+    return stored;
+  }
+
+  /** A checkpoint that waits to be written. */
+  public final class Pending {
+    private final Segment segment;
+    private final SegmentCheckpoint checkpoint;
+
+    private Pending(Segment segment, SegmentCheckpoint checkpoint) {
+      this.segment = segment;
+      this.checkpoint = checkpoint;
+    }
+
+    public int heapBytes() {
+      return checkpoint.heapBytes();
+    }
+
+    /** Whether it may be written after the newest {@link OffsetsCheckpoint}. */
+    public boolean isReady() {
+      return checkpoint.nextOffset()
+          <= Math.min(state.checkpointedEnd, state.offsets.highWatermarkAcquire());
+    }
+
+    /** Flush loop. A failure only makes the next start read more. */
+    public void write() {
+      if (state.isOffline() || !segment.equals(state.segments.active())) {
+        return;
+      }
+      try {
+        storedBytes = checkpoint.write(state.storage, state.directory(), state.id.topicId());
+        segment.checkpointed(checkpoint);
+        if (segment.isDeleted()) { // truncated meanwhile
+          SegmentCheckpoint.delete(state.storage, state.directory());
+        }
+      } catch (IOException e) {
+        LOG.debug("cannot write the checkpoint of a segment path={}", state.path(), e);
+      }
+    }
+  }
+}

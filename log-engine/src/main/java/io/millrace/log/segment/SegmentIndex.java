@@ -1,0 +1,124 @@
+package io.millrace.log.segment;
+
+import io.millrace.concurrent.SingleWriter;
+import io.millrace.log.segment.SparseIndex.Entry;
+import io.millrace.log.segment.SparseIndex.Key;
+import io.millrace.log.storage.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The index of a segment, in two levels. The segment is divided into regions of one MiB. The
+ * <i>outline</i> is in memory, and has the first entry of each region and all entries of the last
+ * region. The other entries are in {@link IndexPages}.
+ *
+ * <p>The outline alone is a correct index, so a page that is lost only makes a read scan its
+ * region.
+ *
+ * <p>One thread adds; any thread looks up.
+ */
+@SingleWriter
+final class SegmentIndex {
+
+  private final long baseOffset;
+  private final IndexPages pages;
+
+  /** Replaced by a shorter copy when a region is complete. */
+  private volatile SparseIndex outline = new SparseIndex();
+
+  /** The number of the first entry of the last region. Only the writer uses it. */
+  private int lastHead;
+
+  SegmentIndex(long baseOffset, IndexPages pages) {
+    this.baseOffset = baseOffset;
+    this.pages = pages;
+  }
+
+  SparseIndex outline() {
+    return outline;
+  }
+
+  IndexPages pages() {
+    return pages;
+  }
+
+  /** Adds an entry after all others. The first entry of a region writes the previous page. */
+  // hot: LogBenchmark
+  void add(Entry entry) {
+    SparseIndex entries = outline;
+    int size = entries.size();
+    Entry last = entries.get(size - 1);
+    if (size > 0 && IndexPages.regionOf(last) != IndexPages.regionOf(entry)) {
+      if (size > lastHead + 1) {
+        pages.write(entries, lastHead, entry);
+        entries = entries.first(lastHead + 1);
+      }
+      lastHead++;
+      entries.add(entry);
+      outline = entries;
+    } else if (size - lastHead <= IndexPages.MAX_ENTRIES || IndexPages.areApart(last, entry)) {
+      entries.add(entry); // a small index.interval.bytes must not fill the heap
+    }
+  }
+
+  /**
+   * The last indexed batch whose key is at most a value; the first batch if there is none. May read
+   * a page, and the start of that batch.
+   */
+  Entry floor(Key key, long value, LogFile records) {
+    SparseIndex entries = outline;
+    int found = entries.floor(key, value);
+    Entry head = entries.get(found);
+    if (!hasPage(entries, found)) {
+      return head;
+    }
+    SparseIndex page = pages.read(head, entries.get(found + 1));
+    int closer = page.floor(key, value);
+    return closer >= 0 && beginsBatch(page.get(closer), records) ? page.get(closer) : head;
+  }
+
+  /** The positions between which {@link #floor} finds an offset. Reads nothing. */
+  Segment.Span spanOf(int relativeOffset) {
+    SparseIndex entries = outline;
+    int found = entries.floor(Key.OFFSET, relativeOffset);
+    Entry head = entries.get(found);
+    return new Segment.Span(
+        head.position(), hasPage(entries, found) ? IndexPages.endOfRegion(head) : head.position());
+  }
+
+  private static boolean hasPage(SparseIndex entries, int number) {
+    return number >= 0
+        && number + 1 < entries.size()
+        && IndexPages.regionOf(entries.get(number)) != IndexPages.regionOf(entries.get(number + 1));
+  }
+
+  /** A page can be left from records that were truncated or compacted since. */
+  private boolean beginsBatch(Entry entry, LogFile records) {
+    ByteBuffer offset = ByteBuffer.allocate(Long.BYTES);
+    try {
+      return records.read(offset, entry.position()) == Long.BYTES
+          && offset.getLong(0) == baseOffset + entry.relativeOffset();
+    } catch (IOException e) {
+      return false; // the scan of the region reports it
+    }
+  }
+
+  /** A copy without the entries at or beyond a position. Writes no page. Any thread. */
+  SegmentIndex truncatedTo(int position, LogFile records) {
+    SparseIndex entries = outline;
+    int last = entries.floor(Key.POSITION, position - 1);
+    SegmentIndex copy = new SegmentIndex(baseOffset, pages);
+    for (int i = 0; i <= last; i++) {
+      copy.add(entries.get(i));
+    }
+    if (hasPage(entries, last)) {
+      SparseIndex page = pages.read(entries.get(last), entries.get(last + 1));
+      for (int i = 0; i < page.size() && page.get(i).position() < position; i++) {
+        if (beginsBatch(page.get(i), records)) {
+          copy.add(page.get(i));
+        }
+      }
+    }
+    return copy;
+  }
+}
