@@ -21,8 +21,15 @@ import java.util.function.LongSupplier;
  */
 @Internal
 public final class Loops {
-  // Images, roles and produces of thousands of partitions may arrive at once.
-  private static final int QUEUE_CAPACITY = 128 * 1024;
+  /**
+   * About two for each replica that the heap allows, because one request or image can bring a task
+   * for every replica. Queues take memory only for the tasks that they hold.
+   */
+  private static final int TASKS_FOR_ALL_REPLICAS =
+      (int) Math.min(1 << 24, Runtime.getRuntime().maxMemory() / (8 << 10));
+
+  /** Roles, produce requests and the progress of followers may all arrive at once. */
+  private static final int QUEUE_CAPACITY = Math.max(128 * 1024, 4 * TASKS_FOR_ALL_REPLICAS);
 
   private final String suffix;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -69,7 +76,7 @@ public final class Loops {
         new IdleThreadExecutor(
             name + suffix,
             LogDirectory.RECOMMENDED_READERS,
-            LogDirectory.RECOMMENDED_WAITING_READS);
+            Math.max(LogDirectory.RECOMMENDED_WAITING_READS, TASKS_FOR_ALL_REPLICAS));
     readers.add(executor);
     return executor;
   }

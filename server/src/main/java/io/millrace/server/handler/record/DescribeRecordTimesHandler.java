@@ -17,9 +17,7 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +46,9 @@ final class DescribeRecordTimesHandler implements RequestHandler<DescribeRecordT
   public CompletableFuture<Reply> handle(
       RequestContext context, DescribeRecordTimesRequest request) {
     List<Lookup> lookups = request.partitions().stream().map(Lookup::new).toList();
-    Map<Executor, CompletableFuture<?>> lastReads = new HashMap<>();
-    lookups.forEach(lookup -> lookup.start(request.topic(), lastReads));
+    PacedReads reads = new PacedReads();
+    lookups.forEach(lookup -> lookup.start(request.topic(), reads));
+    reads.start(1);
     EventLoop.Timer timeout =
         context
             .connectionLoop()
@@ -60,6 +59,7 @@ final class DescribeRecordTimesHandler implements RequestHandler<DescribeRecordT
         .thenApplyAsync(
             results -> {
               timeout.cancel();
+              reads.cancel();
               return Reply.of(DescribeRecordTimesResponse.builder().partitions(results).build());
             },
             context.connectionLoop());
@@ -74,7 +74,7 @@ final class DescribeRecordTimesHandler implements RequestHandler<DescribeRecordT
       this.wanted = wanted;
     }
 
-    void start(String topic, Map<Executor, CompletableFuture<?>> lastReads) {
+    void start(String topic, PacedReads reads) {
       PartitionLookup.Found found = partitions.find(topic, Uuid.ZERO, wanted.partition());
       ReplicatedPartition partition = found.partition();
       if (partition == null) {
@@ -84,18 +84,14 @@ final class DescribeRecordTimesHandler implements RequestHandler<DescribeRecordT
       long lowest = wanted.offsets().stream().min(Long::compare).orElse(0L);
       Executor readers =
           partition.records().readers(Math.max(lowest, partition.records().startOffset()));
-      lastReads.put(
+      reads.add(
           readers,
-          lastReads
-              .getOrDefault(readers, CompletableFuture.allOf())
-              .thenRunAsync(() -> read(partition), readers)
-              .exceptionally(
-                  TaskFailures.reportingBugs(
-                      failure -> {
-                        LOG.debug("cannot read timestamps partition={}", partition.id(), failure);
-                        fail(ErrorCode.OFFSET_NOT_AVAILABLE);
-                        return null;
-                      })));
+          () -> read(partition),
+          failure -> {
+            TaskFailures.reportIfBug(failure);
+            LOG.debug("cannot read timestamps partition={}", partition.id(), failure);
+            fail(ErrorCode.OFFSET_NOT_AVAILABLE);
+          });
     }
 
     private void read(ReplicatedPartition partition) {

@@ -1,5 +1,8 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.LogDirectory;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ListOffsetsRequest;
@@ -19,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds offsets by timestamp. Negative timestamps denote the start or end of a partition. A search
@@ -32,6 +36,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
   private static final long MAX_TIMESTAMP = -3;
   private static final long EARLIEST_LOCAL = -4;
   private static final long EARLIEST_PENDING_UPLOAD = -6;
+  private static final long CLIENT_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final PartitionLookup partitions;
 
@@ -42,15 +47,43 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, ListOffsetsRequest request) {
     List<CompletableFuture<OffsetLookup>> lookups = new ArrayList<>();
+    PacedReads searches = new PacedReads();
     for (ListOffsetsTopic topic : request.topics()) {
       for (ListOffsetsPartition partition : topic.partitions()) {
-        lookups.add(lookUp(context.version(), request, topic.name(), partition));
+        lookups.add(lookUp(context.version(), request, topic.name(), partition, searches));
       }
     }
-    return CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            nothing ->
-                answer(context, request, lookups.stream().map(CompletableFuture::join).iterator()));
+    searches.start(LogDirectory.RECOMMENDED_READERS);
+    CompletableFuture<Reply> reply =
+        CompletableFuture.allOf(lookups.toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                nothing ->
+                    answer(
+                        context,
+                        request,
+                        lookups.stream().map(CompletableFuture::join).iterator()));
+    cancelWhenClientLeaves(context, searches, reply);
+    return reply;
+  }
+
+  /** A client that times out asks again on a new connection, so its searches must not pile up. */
+  private static void cancelWhenClientLeaves(
+      RequestContext context, PacedReads searches, CompletableFuture<Reply> reply) {
+    if (reply.isDone()) {
+      return;
+    }
+    if (!context.peer().isOpen()) {
+      searches.cancel();
+      reply.complete(Reply.CLOSE);
+      return;
+    }
+    EventLoop.Timer check =
+        context
+            .connectionLoop()
+            .schedule(() -> cancelWhenClientLeaves(context, searches, reply), CLIENT_CHECK_NANOS);
+    reply
+        .whenComplete((answer, failure) -> check.cancel())
+        .exceptionally(TaskFailures::reportIfBug);
   }
 
   private static Reply answer(
@@ -74,7 +107,11 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
   }
 
   private CompletableFuture<OffsetLookup> lookUp(
-      short version, ListOffsetsRequest request, String topic, ListOffsetsPartition wanted) {
+      short version,
+      ListOffsetsRequest request,
+      String topic,
+      ListOffsetsPartition wanted,
+      PacedReads searches) {
     long time = wanted.timestamp();
     PartitionLookup.Found found = partitions.find(topic, Uuid.ZERO, wanted.partitionIndex());
     ReplicatedPartition partition = found.partition();
@@ -91,23 +128,23 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
     }
     CompletableFuture<OffsetLookup> done = new CompletableFuture<>();
     Runnable search =
-        () -> {
-          try {
+        () ->
             done.complete(
                 partition.lookupOffset(time, isolation(request), wanted.currentLeaderEpoch()));
-          } catch (RuntimeException | Error e) {
-            done.completeExceptionally(e);
-          }
-        };
     if (time < 0 && time != MAX_TIMESTAMP) {
       search.run();
       return done;
     }
-    try {
-      partition.records().readers(partition.records().startOffset()).execute(search);
-    } catch (RejectedExecutionException tooManyWait) {
-      return failed(ErrorCode.OFFSET_NOT_AVAILABLE);
-    }
+    searches.add(
+        partition.records().readers(partition.records().startOffset()),
+        search,
+        failure -> {
+          if (failure instanceof RejectedExecutionException) {
+            done.complete(new OffsetLookup(ErrorCode.OFFSET_NOT_AVAILABLE, -1, -1, -1));
+          } else {
+            done.completeExceptionally(failure);
+          }
+        });
     return done;
   }
 

@@ -26,6 +26,7 @@ import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -257,6 +258,29 @@ class DiskReadTest {
     answer = fetch(OLD);
     ManualLoop.runAll(slowDisk, connection);
     assertThat(values(answer)).containsExactly("a", "b");
+  }
+
+  @Test
+  void moreSearchesThanTheReadersTake_waitTheirTurn_andLeaveRoomForFetches() {
+    slowDisk.room(LogDirectory.RECOMMENDED_READERS + 1);
+    var searches = Collections.nCopies(100, new ListOffsetsPartition(0, -1, clock.wallMillis()));
+    ListOffsetsRequest request =
+        ListOffsetsRequest.builder()
+            .replicaId(-1)
+            .topics(List.of(new ListOffsetsTopic("old", searches)))
+            .build();
+
+    CompletableFuture<Reply> answer =
+        new ListOffsetsHandler(partitions).handle(request(ApiKey.LIST_OFFSETS, 7), request);
+    CompletableFuture<Reply> fetched = fetch(OLD);
+    ManualLoop.runAll(slowDisk, connection);
+
+    assertThat(values(fetched)).containsExactly("a", "b");
+    assertThat(answer).isDone();
+    var response = (ListOffsetsResponse) Objects.requireNonNull(answer.join().message());
+    assertThat(response.topics().get(0).partitions())
+        .hasSize(100)
+        .allMatch(found -> found.offset() == 0);
   }
 
   @Test
