@@ -101,6 +101,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /** The memory for requests has room again. */
     REQUEST_MEMORY,
+    /** Other connections have made room for the produce request that had to wait. */
+    APPEND_ROOM,
 
     /** A timer retries the frame that had to wait for the memory for responses. */
     RESPONSE_MEMORY,
@@ -120,6 +122,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final Peer peer;
   private final ReadPause pause;
   private final PendingResponses responses;
+  private final PendingAppends appends;
   private final Barriers barriers;
 
   private final EnumSet<Callback> pending = EnumSet.noneOf(Callback.class);
@@ -149,6 +152,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.decoder = decoder;
     this.frames = frames;
     this.responses = new PendingResponses(shared.responses());
+    this.appends = new PendingAppends(shared.responses().appends());
     this.barriers = new Barriers(shared.processor());
     this.pause = new ReadPause(shared.quotas(), shared.clock());
     this.lastArrivalNanos = shared.clock().monotonicNanos();
@@ -179,6 +183,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private boolean mayHandle(ChannelHandlerContext ctx, ByteBuf frame) {
     if (!hasRoom(ctx) || isBehindBarrier(frame)) {
+      return false;
+    }
+    if (apiOf(frame) == ApiKey.PRODUCE.id() && !appends.mayBegin(frame.readableBytes())) {
+      // A connection with appends of its own tries again after each answer.
+      if (appends.isEmpty() && pending.add(Callback.APPEND_ROOM)) {
+        appends.whenRoom(() -> onMemoryFreed(ctx, Callback.APPEND_ROOM));
+      }
       return false;
     }
     if (responses.mayBegin(ApiKey.forId(apiOf(frame)), sequencer.size())) {
@@ -273,6 +284,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     Slot slot = sequencer.open(context, bytes, now);
     slot.byFollower = ApiMetrics.isByFollower(decoded.request());
     barriers.began(slot, decoded);
+    appends.begin(slot, decoded.request());
     slot.allowance = allowanceOf(context, decoded.request());
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
@@ -340,6 +352,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private void deliver(
       ChannelHandlerContext ctx, Slot slot, @Nullable Reply reply, @Nullable Throwable failure) {
     responses.end(slot);
+    appends.end(slot);
     if (reply == null) {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause instanceof MalformedMessageException) {
@@ -452,6 +465,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void drop(Slot slot) {
     shared.metrics().api(slot.context.apiKey()).abandoned();
+    appends.end(slot);
     shared.budget().giveBack(slot.requestBytes);
     if (slot.frame != null) {
       slot.frame.release();
@@ -572,7 +586,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       }
     }
     if (memory && pending.add(Callback.REQUEST_MEMORY)) {
-      shared.budget().whenRoom(() -> onMemoryFreed(ctx));
+      shared.budget().whenRoom(() -> onMemoryFreed(ctx, Callback.REQUEST_MEMORY));
     }
   }
 
@@ -654,12 +668,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Called on any thread. */
-  private void onMemoryFreed(ChannelHandlerContext ctx) {
+  private void onMemoryFreed(ChannelHandlerContext ctx, Callback callback) {
     try {
       ctx.executor()
           .execute(
               () -> {
-                pending.remove(Callback.REQUEST_MEMORY);
+                pending.remove(callback);
                 applyBackPressure(ctx);
               });
     } catch (RejectedExecutionException stopping) {

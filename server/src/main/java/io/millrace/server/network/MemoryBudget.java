@@ -5,8 +5,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory for requests of a node. At the limit, connections stop reading. They continue
- * when a quarter is free again, so that they do not wake up for each finished request. Any thread.
+ * Limits the memory for requests of a node, counted in bytes or in partitions. At the limit,
+ * connections stop reading. They continue when a quarter is free again, so that they do not wake up
+ * for each finished request. Any thread.
  */
 final class MemoryBudget {
   private final long limit;
@@ -24,6 +25,10 @@ final class MemoryBudget {
 
   boolean isExhausted() {
     return used.get() >= limit;
+  }
+
+  boolean isHalfUsed() {
+    return used.get() >= limit / 2;
   }
 
   /** Whether a connection waits for memory. */

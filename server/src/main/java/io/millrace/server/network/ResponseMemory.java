@@ -10,9 +10,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param waiting decoded requests without an answer
  * @param unsent encoded responses that the sockets have not taken yet
  * @param listings the weight of the listings that other threads are building
+ * @param appends the partitions of produce requests in progress; see {@link PendingAppends}
  */
-record ResponseMemory(HeapBudget waiting, HeapBudget unsent, AtomicInteger listings) {
+record ResponseMemory(
+    HeapBudget waiting, HeapBudget unsent, AtomicInteger listings, MemoryBudget appends) {
   ResponseMemory(HeapBudget waiting, HeapBudget unsent) {
-    this(waiting, unsent, new AtomicInteger());
+    this(waiting, unsent, new AtomicInteger(), new MemoryBudget(PendingAppends.MAX_PARTITIONS));
   }
 }

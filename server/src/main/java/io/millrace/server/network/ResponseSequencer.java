@@ -22,6 +22,9 @@ final class ResponseSequencer {
     boolean byFollower;
     Allowance allowance = Allowance.UNLIMITED;
 
+    /** The partitions that {@link PendingAppends} counts for the request. */
+    int appends;
+
     /** The encoded response, and the bytes that are counted for it. */
     @Nullable OutboundFrame frame;
 

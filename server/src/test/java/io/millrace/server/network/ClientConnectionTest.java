@@ -42,9 +42,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +65,11 @@ class ClientConnectionTest {
   private MemoryBudget budget = new MemoryBudget(10);
   private final Quotas quotas = new Quotas(Clock.system());
   private final ResponseMemory memory =
-      new ResponseMemory(new HeapBudget("waiting", 100 << 20), new HeapBudget("responses", 15_000));
+      new ResponseMemory(
+          new HeapBudget("waiting", 100 << 20),
+          new HeapBudget("responses", 15_000),
+          new AtomicInteger(),
+          new MemoryBudget(4_000));
   private Permissions permissions = Permissions.all();
   private final RequestProcessor never =
       new RequestProcessor() {
@@ -492,6 +498,39 @@ class ClientConnectionTest {
     assertThat(answers).hasSize(4);
   }
 
+  @Test
+  void pipelinedProducesForManyPartitions_waitForEachOther_andLeaveRoomForOtherClients() {
+    budget = new MemoryBudget(1 << 20);
+    EmbeddedChannel producer = connect();
+
+    producer.writeInbound(produce(1_000), produce(1_000), produce(1_000));
+    assertThat(answers).hasSize(2);
+
+    answers.get(0).complete(Reply.NONE);
+    producer.runPendingTasks();
+    assertThat(answers).hasSize(3);
+    assertThat(handledAtOnce(produce(1_000), produce(1_000))).isEqualTo(1);
+  }
+
+  @Test
+  void atTheLimitOfPartitions_onlyLargeProducesWait_untilAnotherConnectionMakesRoom() {
+    budget = new MemoryBudget(1 << 20);
+    EmbeddedChannel first = connect();
+    EmbeddedChannel second = connect();
+    first.writeInbound(produce(5_000));
+
+    second.writeInbound(produce(1_000));
+    assertThat(answers).hasSize(1);
+    assertThat(handledAtOnce(produce(1), fetch())).isEqualTo(2);
+
+    first.close();
+    second.runPendingTasks();
+    assertThat(answers).hasSize(4);
+
+    answers.get(0).complete(Reply.NONE);
+    assertThat(memory.appends().used()).isEqualTo(1_000);
+  }
+
   private static ByteBuf beginOf(int length, int arrived) {
     return Unpooled.buffer().writeInt(length).writeBytes(new byte[arrived]);
   }
@@ -545,6 +584,18 @@ class ClientConnectionTest {
 
   private static ByteBuf produce() {
     return frame(ProduceRequest.builder().acks((short) -1).build(), PRODUCE_VERSION);
+  }
+
+  private static ByteBuf produce(int partitions) {
+    var topic =
+        ProduceRequest.TopicProduceData.builder()
+            .name("wide")
+            .partitionData(
+                Collections.nCopies(partitions, new ProduceRequest.PartitionProduceData(0, null)))
+            .build();
+    return frame(
+        ProduceRequest.builder().acks((short) -1).topicData(List.of(topic)).build(),
+        PRODUCE_VERSION);
   }
 
   private static ByteBuf fetch() {

@@ -1,0 +1,77 @@
+package io.millrace.server.network;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.network.ResponseSequencer.Slot;
+
+/**
+ * Counts the partitions in the unanswered produce requests of one connection, and decides whether
+ * the next produce request must wait. However small its batch, each partition takes heap and a
+ * place in the queue of an append loop.
+ *
+ * <p>Above half of the node's limit, a connection has one request for several partitions at a time,
+ * so one client cannot lock out the others. At the limit, only small requests begin.
+ */
+@ConfinedTo("the connection's event loop")
+final class PendingAppends {
+  /** At most a quarter of what the queue of an append loop holds. */
+  static final long MAX_PARTITIONS = Runtime.getRuntime().maxMemory() / (8 << 10);
+
+  /** Room for about 50 batches. */
+  private static final int SMALL_REQUEST_BYTES = 4 << 10;
+
+  private final MemoryBudget node;
+  private long partitions;
+
+  /**
+   * @param node counts the partitions of all connections
+   */
+  PendingAppends(MemoryBudget node) {
+    this.node = node;
+  }
+
+  boolean isEmpty() {
+    return partitions == 0;
+  }
+
+  boolean mayBegin(int requestBytes) {
+    return isEmpty()
+        ? requestBytes <= SMALL_REQUEST_BYTES || !node.isExhausted()
+        : !node.isHalfUsed();
+  }
+
+  /** Runs the task, on any thread, when the requests of other connections have made room. */
+  void whenRoom(Runnable task) {
+    node.whenRoom(task);
+  }
+
+  // hot
+  void begin(Slot slot, RequestMessage request) {
+    if (request instanceof ProduceRequest produce) {
+      int count = 0;
+      for (TopicProduceData topic : produce.topicData()) {
+        count += topic.partitionData().size();
+      }
+      if (count > 1) { // otherwise the limits on the number of requests are enough
+        slot.appends = count;
+        partitions += count;
+        node.take(count);
+      }
+    }
+  }
+
+  /**
+   * Called when the request is answered, and when its connection closes, because a hung disk never
+   * answers. Only the first call counts.
+   */
+  void end(Slot slot) {
+    int count = slot.appends;
+    if (count > 0) {
+      slot.appends = 0;
+      partitions -= count;
+      node.giveBack(count);
+    }
+  }
+}
