@@ -32,6 +32,11 @@ public final class BrokerCalls<Q, A> {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_QUESTIONS = 1_000;
 
+  /**
+   * A request with this many partitions takes no further query, so that every broker accepts it.
+   */
+  private static final int ENOUGH_PARTITIONS = 10_000;
+
   /** Converts queries into requests. */
   public interface Form<Q, A> {
     RequestMessage request(List<Q> questions);
@@ -42,6 +47,11 @@ public final class BrokerCalls<Q, A> {
     /** How many queries fit into one request. */
     default int maxQuestions() {
       return MAX_QUESTIONS;
+    }
+
+    /** How many partitions a query names. */
+    default int partitions(Q question) {
+      return 1;
     }
   }
 
@@ -153,10 +163,14 @@ public final class BrokerCalls<Q, A> {
       if (line.inFlight >= maxInFlight) {
         return;
       }
-      while (batch.size() < form.maxQuestions() && !line.waiting.isEmpty()) {
+      int partitions = 0;
+      while (batch.size() < form.maxQuestions()
+          && partitions < ENOUGH_PARTITIONS
+          && !line.waiting.isEmpty()) {
         Asked<Q, A> next = line.waiting.remove();
         if (!next.answer.isDone()) {
           batch.add(next);
+          partitions += form.partitions(next.question);
         }
       }
       if (batch.isEmpty()) {

@@ -64,6 +64,11 @@ public final class MarkerRequests implements MarkerWriter {
       implements BrokerCalls.Form<Markers, Map<TopicPartition, ErrorCode>> {
 
     @Override
+    public int partitions(Markers markers) {
+      return markers.partitions().size();
+    }
+
+    @Override
     public RequestMessage request(List<Markers> batch) {
       return new WriteTxnMarkersRequest(batch.stream().map(Wire::marker).toList());
     }

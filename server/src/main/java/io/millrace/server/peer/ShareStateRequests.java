@@ -91,6 +91,11 @@ public final class ShareStateRequests implements StateStore {
     private final StateRecordCodec codec = new StateRecordCodec();
 
     @Override
+    public int partitions(List<StateRecord> records) {
+      return records.size();
+    }
+
+    @Override
     public RequestMessage request(List<List<StateRecord>> batch) {
       return WriteShareGroupStateRequest.builder()
           .calls(batch.stream().map(this::call).toList())

@@ -123,6 +123,11 @@ public final class TransactionQuestions implements TransactionGuard {
       implements BrokerCalls.Form<Addition, Map<TopicPartition, ErrorCode>> {
 
     @Override
+    public int partitions(Addition question) {
+      return question.partitions().size();
+    }
+
+    @Override
     public RequestMessage request(List<Addition> questions) {
       return AddPartitionsToTxnRequest.builder()
           .transactions(questions.stream().map(Wire::transaction).toList())

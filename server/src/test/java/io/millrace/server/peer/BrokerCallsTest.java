@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,39 @@ class BrokerCallsTest {
     calls.retain(List.of(1));
     assertThat(brokers.open).containsOnlyKeys(1);
     assertThat(answers).allMatch(one -> one.isDone() && !one.isCompletedExceptionally());
+  }
+
+  @Test
+  void queriesForManyPartitions_areSpreadOverSeveralRequests() {
+    List<List<Integer>> requests = new ArrayList<>();
+    var form =
+        new BrokerCalls.Form<Integer, Integer>() {
+          @Override
+          public int partitions(Integer question) {
+            return question;
+          }
+
+          @Override
+          public RequestMessage request(List<Integer> questions) {
+            requests.add(questions);
+            return ApiVersionsRequest.builder().build();
+          }
+
+          @Override
+          public List<Integer> answers(List<Integer> questions, ResponseMessage response) {
+            return questions;
+          }
+        };
+    var brokers = new FakeBrokers();
+    var calls = new BrokerCalls<>("test", brokers, Duration.ofHours(1), 1, form);
+    var answers =
+        Stream.of(1, 6_000, 7_000, 20_000, 2).map(size -> calls.askUntilTimeout(1, size)).toList();
+
+    brokers.answer(1);
+
+    assertThat(answers).allMatch(CompletableFuture::isDone);
+    assertThat(requests)
+        .isEqualTo(List.of(List.of(1), List.of(6_000, 7_000), List.of(20_000), List.of(2)));
   }
 
   /** Each connection takes one request. */
