@@ -181,7 +181,11 @@ public final class WireReader {
     }
     if (length > elementsLeft) {
       throw new MalformedMessageException(
-          "array of " + length + " elements, " + elementsLeft + " left of the message's limit");
+          "array of "
+              + length
+              + " elements, "
+              + elementsLeft
+              + " left of the message's limit, which on a node grows with MILLRACE_HEAP");
     }
     elementsLeft -= Math.max(length, 0);
     return length;

@@ -16,13 +16,15 @@ public final class RequestLimits {
   public static final int MAX_ELEMENTS =
       (int) Math.min(FrameLimits.DEFAULT.maxElements(), Runtime.getRuntime().maxMemory() / 1024);
 
+  private static final String REMEDY = "; ask for fewer at once, or raise MILLRACE_HEAP";
+
   private RequestLimits() {}
 
   /** Checks the number of elements that an answer has so far. */
   public static void checkAnswer(long elements, String what) {
     if (elements > MAX_ELEMENTS) {
       throw new MalformedMessageException(
-          "the answer would have more than " + MAX_ELEMENTS + " " + what);
+          "the answer would have more than " + MAX_ELEMENTS + " " + what + REMEDY);
     }
   }
 
@@ -35,7 +37,7 @@ public final class RequestLimits {
     int limit = MAX_ELEMENTS / 4; // each may get an error message
     if (partitions > limit) {
       throw new MalformedMessageException(
-          "the request has " + partitions + " partitions, limit " + limit);
+          "the request has " + partitions + " partitions, limit " + limit + REMEDY);
     }
   }
 }

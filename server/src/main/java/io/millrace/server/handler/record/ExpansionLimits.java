@@ -44,7 +44,8 @@ final class ExpansionLimits {
         ? null
         : "more than "
             + maxRecompressedBytes
-            + " bytes of recompressed batches are waiting to be written";
+            + " bytes of recompressed batches are waiting to be written;"
+            + " set compression.type=producer, or raise MILLRACE_HEAP";
   }
 
   /** Takes over recompressed batches, and counts them until the result is released. */
