@@ -21,7 +21,7 @@ final class ControllerProtocol {
   /** The first bytes of brokers and voters. */
   static final byte[] MAGIC = "MILLRAC1".getBytes(StandardCharsets.US_ASCII);
 
-  /** A longer request closes the connection. No valid request is nearly as long. */
+  /** A longer request closes the connection. Brokers do not send such requests. */
   static final int MAX_REQUEST_BYTES = 8 << 20;
 
   /** A longer answer or event closes the connection. A command has at most 3 MB. */

@@ -50,6 +50,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoterConnection implements AutoCloseable {
 
+  /** The longest encoded operation that a voter reads. The rest is for the request around it. */
+  @Internal
+  public static final int MAX_OPERATION_BYTES = ControllerProtocol.MAX_REQUEST_BYTES - (64 << 10);
+
   private static final Logger LOG = LoggerFactory.getLogger(VoterConnection.class);
   private static final long GREETING_NANOS = 3_000_000_000L;
 

@@ -1,11 +1,13 @@
 package io.millrace.metadata.publish;
 
+import com.google.protobuf.ByteString;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.controller.ControllerUnavailableException;
 import io.millrace.metadata.network.RecentTurns;
+import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.proto.FollowingCall;
 import io.millrace.metadata.network.proto.OperationCall;
 import io.millrace.metadata.network.proto.Request;
@@ -213,6 +215,17 @@ final class ControllerCalls {
           new CancellationException("the client has closed its connection"));
       return;
     }
+    if (call.encoded.size() > VoterConnection.MAX_OPERATION_BYTES) {
+      // The voter would close the connection, which also carries this broker's heartbeats.
+      String reason =
+          "the request has "
+              + call.encoded.size()
+              + " bytes, and the limit is "
+              + VoterConnection.MAX_OPERATION_BYTES
+              + ": divide it into smaller requests";
+      call.complete(Response.newBuilder().setRejected(reason).build());
+      return;
+    }
     long left = call.deadline - clock.monotonicNanos();
     if (left <= 0) {
       call.answer.completeExceptionally(
@@ -290,7 +303,7 @@ final class ControllerCalls {
     OperationCall.Builder operation =
         OperationCall.newBuilder()
             .setNumber(Operations.number(call.request))
-            .setRequest(Operations.encode(call.request))
+            .setRequest(call.encoded)
             .setActor(call.actor)
             .setClusterId(clusterId.get())
             .setTicket(call.ticket);
@@ -382,6 +395,7 @@ final class ControllerCalls {
     static final int COPY = -1;
 
     final ControllerRequest<R> request;
+    final ByteString encoded;
     final String actor;
     final BooleanSupplier waiting;
     final long deadline;
@@ -399,6 +413,7 @@ final class ControllerCalls {
 
     Call(ControllerRequest<R> request, String actor, BooleanSupplier waiting, long deadline) {
       this.request = request;
+      this.encoded = Operations.encode(request);
       this.actor = actor;
       this.waiting = waiting;
       this.deadline = deadline;

@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.controller.ControllerUnavailableException;
 import io.millrace.metadata.image.Slowness;
+import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
+import io.millrace.metadata.request.DeleteTopics;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.ReportPeers;
 import io.millrace.metadata.request.Result;
+import io.millrace.metadata.request.TopicRef;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.metadata.simulation.SimulatedScheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +70,21 @@ class ControllerCallsTest {
 
     assertThat(slow).isCompletedWithValue(Result.OK);
     assertThat(slowCalls).containsExactly(1);
+  }
+
+  @Test
+  void requestThatNoVoterWouldRead_failsAtOnce() {
+    var huge =
+        new DeleteTopics(List.of(TopicRef.of("n".repeat(VoterConnection.MAX_OPERATION_BYTES))));
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+
+    loop.execute(() -> answers.add(calls.ask(huge, "a test", () -> true, 20 * SECOND)));
+    time.runFor(SECOND);
+
+    assertThat(answers.get(0))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("divide it into smaller requests");
   }
 
   @Test
