@@ -175,7 +175,7 @@ final class PendingCall {
     lookAgain = state != State.WAITING;
     if (state == State.WAITING) {
       state = State.COLLECTING;
-      collect(0);
+      collect();
     }
   }
 
@@ -195,8 +195,12 @@ final class PendingCall {
     }
   }
 
-  private void collect(int firstHost) {
-    boolean holdsSuspect = holdsSuspect();
+  /** Looks for suspects once in a round, because doing so after each read takes quadratic time. */
+  private void collect() {
+    collect(0, holdsSuspect());
+  }
+
+  private void collect(int firstHost, boolean holdsSuspect) {
     for (int i = firstHost;
         i < hosts.size() && recordsLeft > 0 && bytesLeft > 0 && state == State.COLLECTING;
         i++) {
@@ -204,7 +208,7 @@ final class PendingCall {
       if (read != null && !read.isDone()) {
         int next = i + 1;
         startTimeout();
-        read.thenRun(() -> group.execute(() -> collect(next)))
+        read.thenRun(() -> group.execute(() -> collect(next, holdsSuspect)))
             .exceptionally(TaskFailures::reportIfBug);
         return;
       }
@@ -217,7 +221,7 @@ final class PendingCall {
     } else if (lookAgain && !session.ended) {
       lookAgain = false;
       startTimeout();
-      group.execute(() -> collect(0));
+      group.execute(this::collect);
     } else if (mayWait) {
       await();
     } else {
@@ -250,7 +254,7 @@ final class PendingCall {
   private void afterScan() {
     if (state == State.AWAITING_SCAN) {
       state = State.COLLECTING;
-      collect(0);
+      collect();
     }
   }
 
