@@ -16,8 +16,10 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ReadMemory;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +69,20 @@ final class DirectoryMoves {
 
     /** Lets a replica that was stopped continue on a log with the same records. */
     void resume(ReplicatedPartition stopped, PartitionLog log);
+  }
+
+  /** A directory that replicas should move to. Valid only during one task of the loop. */
+  static final class Target {
+    private final DirectoryStatus status;
+    private final Set<PartitionLog> logs;
+
+    /** What the moves to this directory have yet to copy. */
+    private long incomingBytes;
+
+    private Target(DirectoryStatus status) {
+      this.status = status;
+      this.logs = new HashSet<>(status.logs());
+    }
   }
 
   private static final class Move {
@@ -132,30 +148,43 @@ final class DirectoryMoves {
     this.replicas = replicas;
   }
 
+  /** Null if there is no such directory. Visits all logs, so use the result for many moves. */
+  @Nullable Target target(String path) {
+    // Behind a symbolic link, a directory has a second name.
+    DirectoryStatus status = logs.directory(path);
+    if (status == null) { // it may have failed at the start
+      status =
+          logs.directories().stream().filter(one -> one.path().equals(path)).findAny().orElse(null);
+    }
+    if (status == null) {
+      return null;
+    }
+    Target target = new Target(status);
+    for (Move move : moves.values()) {
+      if (move.directory.equals(status.path())) {
+        target.incomingBytes += Math.max(0, move.from.sizeInBytes() - move.to.sizeInBytes());
+      }
+    }
+    return target;
+  }
+
   /**
    * Starts a move, which replaces an unfinished one of the same replica. A move to the replica's
    * current directory only cancels the earlier one.
    */
-  ErrorCode begin(ReplicatedPartition replica, String path) {
+  ErrorCode begin(ReplicatedPartition replica, @Nullable Target target) {
     assert loop.owns("begin");
-    // Behind a symbolic link, a directory has a second name.
-    DirectoryStatus named = logs.directory(path);
-    String directory = named == null ? path : named.path();
-    TopicPartitionId id = replica.id();
-    DirectoryStatus target = null;
-    String present = "";
-    for (DirectoryStatus one : logs.directories()) {
-      target = one.path().equals(directory) ? one : target;
-      present = one.logs().contains(replica.log()) ? one.path() : present;
-    }
     if (target == null) {
       return ErrorCode.LOG_DIR_NOT_FOUND;
     }
+    TopicPartitionId id = replica.id();
     Move earlier = moves.get(id);
-    if (earlier != null && earlier.directory.equals(directory)) {
+    if (earlier != null && earlier.directory.equals(target.status.path())) {
       return ErrorCode.NONE;
     }
-    if (!target.isOnline() || replica.log().isOffline() || (earlier != null && earlier.ending)) {
+    if (!target.status.isOnline()
+        || replica.log().isOffline()
+        || (earlier != null && earlier.ending)) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     if (replica.log().hasFormer()) {
@@ -165,7 +194,7 @@ final class DirectoryMoves {
     if (earlier != null) {
       giveUp(earlier, "another directory was chosen");
     }
-    return present.equals(directory) ? ErrorCode.NONE : begin(replica, target);
+    return target.logs.contains(replica.log()) ? ErrorCode.NONE : createCopy(replica, target);
   }
 
   /** The broker does not have the replica any more. */
@@ -176,14 +205,9 @@ final class DirectoryMoves {
     }
   }
 
-  private ErrorCode begin(ReplicatedPartition replica, DirectoryStatus target) {
-    long needed = replica.log().sizeInBytes();
-    for (Move move : moves.values()) {
-      needed +=
-          move.directory.equals(target.path())
-              ? Math.max(0, move.from.sizeInBytes() - move.to.sizeInBytes())
-              : 0;
-    }
+  private ErrorCode createCopy(ReplicatedPartition replica, Target destination) {
+    DirectoryStatus target = destination.status;
+    long needed = destination.incomingBytes + replica.log().sizeInBytes();
     if (!hasRoom(target, needed)) {
       LOG.warn(
           "replica does not fit into the log directory partition={} path={} neededBytes={}"
@@ -197,6 +221,7 @@ final class DirectoryMoves {
     try {
       PartitionLog copy = logs.createCopy(replica.id(), target.path(), configOfCopy(replica));
       moves.put(replica.id(), new Move(replica, target.path(), copy));
+      destination.incomingBytes = needed;
     } catch (LogStorageException e) {
       LOG.warn("cannot move a replica partition={} reason={}", replica.id(), e.getMessage());
       return ErrorCode.KAFKA_STORAGE_ERROR;

@@ -23,6 +23,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.FetchTarget;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -281,18 +282,34 @@ public final class PartitionRegistry implements ImageListener {
    * @return {@code NONE} when the move has begun or is not needed
    */
   public CompletableFuture<ErrorCode> moveTo(String topic, int partition, String directory) {
-    CompletableFuture<ErrorCode> answer = new CompletableFuture<>();
+    return moveAllTo(List.of(new ReplicaName(topic, partition)), directory)
+        .thenApply(errors -> errors.get(0));
+  }
+
+  /** A replica as a request names it. */
+  @Internal
+  public record ReplicaName(String topic, int partition) {}
+
+  /** Like {@link #moveTo}, in one task of the registry's loop. The results keep the order. */
+  @Internal
+  public CompletableFuture<List<ErrorCode>> moveAllTo(List<ReplicaName> names, String directory) {
+    CompletableFuture<List<ErrorCode>> answer = new CompletableFuture<>();
     boolean accepted =
         loop.tryExecute(
             () -> {
-              ReplicatedPartition replica = partition(topic, partition);
-              answer.complete(
-                  replica == null
-                      ? ErrorCode.REPLICA_NOT_AVAILABLE
-                      : directoryMoves.begin(replica, directory));
+              DirectoryMoves.Target target = directoryMoves.target(directory);
+              List<ErrorCode> errors = new ArrayList<>();
+              for (ReplicaName name : names) {
+                ReplicatedPartition replica = partition(name.topic(), name.partition());
+                errors.add(
+                    replica == null
+                        ? ErrorCode.REPLICA_NOT_AVAILABLE
+                        : directoryMoves.begin(replica, target));
+              }
+              answer.complete(errors);
             });
     if (!accepted) {
-      answer.complete(ErrorCode.REQUEST_TIMED_OUT);
+      answer.complete(Collections.nCopies(names.size(), ErrorCode.REQUEST_TIMED_OUT));
     }
     return answer;
   }

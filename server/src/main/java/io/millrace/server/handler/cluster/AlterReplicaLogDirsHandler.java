@@ -8,6 +8,7 @@ import io.millrace.protocol.message.AlterReplicaLogDirsResponse;
 import io.millrace.protocol.message.AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult;
 import io.millrace.protocol.message.AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult;
 import io.millrace.replication.PartitionRegistry;
+import io.millrace.replication.PartitionRegistry.ReplicaName;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -20,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
 /** Moves replicas between the log directories of this node. Answers when the moves have begun. */
 final class AlterReplicaLogDirsHandler implements RequestHandler<AlterReplicaLogDirsRequest> {
 
+  /** Few, so that metadata updates are not queued behind all moves of a request. */
+  private static final int REPLICAS_AT_ONCE = 50;
+
   private final PartitionRegistry replicas;
 
   AlterReplicaLogDirsHandler(PartitionRegistry replicas) {
@@ -29,27 +33,40 @@ final class AlterReplicaLogDirsHandler implements RequestHandler<AlterReplicaLog
   @Override
   public CompletableFuture<Reply> handle(
       RequestContext context, AlterReplicaLogDirsRequest request) {
-    Map<String, Map<Integer, CompletableFuture<ErrorCode>>> answers = new TreeMap<>();
-    List<CompletableFuture<ErrorCode>> all = new ArrayList<>();
-    // One at a time, so that metadata updates are not queued behind all of them.
-    CompletableFuture<ErrorCode> previous = CompletableFuture.completedFuture(ErrorCode.NONE);
+    Map<String, Map<Integer, ErrorCode>> answers = new TreeMap<>();
+    CompletableFuture<Void> begun = CompletableFuture.allOf();
     for (AlterReplicaLogDir directory : request.dirs()) {
+      List<ReplicaName> names = new ArrayList<>();
       for (AlterReplicaLogDirTopic topic : directory.topics()) {
-        for (int partition : topic.partitions()) {
-          CompletableFuture<ErrorCode> answer =
-              previous.thenCompose(
-                  done -> replicas.moveTo(topic.name(), partition, directory.path()));
-          previous = answer;
-          all.add(answer);
-          answers.computeIfAbsent(topic.name(), name -> new TreeMap<>()).put(partition, answer);
-        }
+        topic
+            .partitions()
+            .forEach(partition -> names.add(new ReplicaName(topic.name(), partition)));
+      }
+      for (int from = 0; from < names.size(); from += REPLICAS_AT_ONCE) {
+        List<ReplicaName> part =
+            names.subList(from, Math.min(names.size(), from + REPLICAS_AT_ONCE));
+        begun =
+            begun
+                .thenCompose(before -> replicas.moveAllTo(part, directory.path()))
+                .thenAccept(errors -> note(part, errors, answers));
       }
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> reply(answers));
+    return begun.thenApply(done -> reply(answers));
   }
 
-  private static Reply reply(Map<String, Map<Integer, CompletableFuture<ErrorCode>>> answers) {
+  private static void note(
+      List<ReplicaName> names,
+      List<ErrorCode> errors,
+      Map<String, Map<Integer, ErrorCode>> answers) {
+    for (int i = 0; i < names.size(); i++) {
+      ReplicaName name = names.get(i);
+      answers
+          .computeIfAbsent(name.topic(), topic -> new TreeMap<>())
+          .put(name.partition(), errors.get(i));
+    }
+  }
+
+  private static Reply reply(Map<String, Map<Integer, ErrorCode>> answers) {
     List<AlterReplicaLogDirTopicResult> results = new ArrayList<>();
     answers.forEach(
         (topic, partitions) ->
@@ -60,7 +77,7 @@ final class AlterReplicaLogDirsHandler implements RequestHandler<AlterReplicaLog
                         .map(
                             one ->
                                 new AlterReplicaLogDirPartitionResult(
-                                    one.getKey(), one.getValue().join().code()))
+                                    one.getKey(), one.getValue().code()))
                         .toList())));
     return Reply.of(AlterReplicaLogDirsResponse.builder().results(results).build());
   }
