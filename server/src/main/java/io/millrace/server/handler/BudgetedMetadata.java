@@ -121,7 +121,16 @@ public final class BudgetedMetadata implements MetadataClient {
             .allMatch(topic -> budget.usedBy(MetadataSize.userOf(topic.name())) + bytes <= left);
   }
 
-  private synchronized boolean reserve(ControllerRequest<?> request, long bytes) {
+  /** Why a request does not fit, or null if it does. Reserves nothing. */
+  @Nullable String objectionTo(ControllerRequest<?> request) {
+    MetadataImage now = image();
+    long bytes = MetadataSize.growth(request, now);
+    return admits(request, bytes)
+        ? null
+        : refusal(budget, bytes, MetadataSize.addedPartitions(request, now));
+  }
+
+  private synchronized boolean admits(ControllerRequest<?> request, long bytes) {
     boolean changesWhatExists =
         request instanceof AlterConfigs alter
             && alter.resources().stream()
@@ -129,10 +138,13 @@ public final class BudgetedMetadata implements MetadataClient {
                 .allMatch(
                     type ->
                         type == ConfigResource.Type.TOPIC || type == ConfigResource.Type.BROKER);
-    boolean admitted =
-        (bytes == 0 || changesWhatExists)
-            ? budget.admitsGrowth(bytes)
-            : (fitsReserve(request, bytes) || budget.admitsNew(bytes));
+    return (bytes == 0 || changesWhatExists)
+        ? budget.admitsGrowth(bytes)
+        : (fitsReserve(request, bytes) || budget.admitsNew(bytes));
+  }
+
+  private synchronized boolean reserve(ControllerRequest<?> request, long bytes) {
+    boolean admitted = admits(request, bytes);
     budget.add(admitted ? bytes : 0);
     return admitted;
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.record.Actor;
@@ -9,10 +10,12 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.RequestContext;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Forwards administrative requests to the active controller. Any thread. */
@@ -49,6 +52,53 @@ public final class ControllerCalls {
         TaskFailures.reportingBugs(
             (response, failure) ->
                 failure == null ? onAnswer.apply(response) : onFailure.apply(explain(failure))));
+  }
+
+  /**
+   * Sends the parts of a request one after the other. One of the callbacks is called for each part,
+   * in order and never concurrently. After a timeout, the remaining parts fail without being sent.
+   * So do all parts of a request that the budget for metadata has no room for.
+   */
+  @Internal
+  public <E, R extends ControllerResponse> CompletableFuture<Void> sendInParts(
+      RequestContext client,
+      RequestParts<E, R> whole,
+      int timeoutMs,
+      BiConsumer<List<E>, R> onAnswer,
+      BiConsumer<List<E>, Result> onFailure) {
+    List<List<E>> parts = whole.divide();
+    CompletableFuture<Result> progress =
+        CompletableFuture.completedFuture(
+            parts.size() == 1 ? Result.OK : checkBudget(whole.request().apply(whole.entries())));
+    for (List<E> part : parts) {
+      progress =
+          progress.thenCompose(
+              soFar -> {
+                if (!soFar.isOk()) {
+                  onFailure.accept(part, soFar);
+                  return CompletableFuture.completedFuture(soFar);
+                }
+                return send(
+                    client,
+                    whole.request().apply(part),
+                    timeoutMs,
+                    response -> {
+                      onAnswer.accept(part, response);
+                      return Result.OK;
+                    },
+                    failure -> {
+                      onFailure.accept(part, failure);
+                      return failure.error() == ErrorCode.REQUEST_TIMED_OUT ? failure : Result.OK;
+                    });
+              });
+    }
+    return progress.thenRun(() -> {});
+  }
+
+  private Result checkBudget(ControllerRequest<?> request) {
+    String objection =
+        metadata instanceof BudgetedMetadata budgeted ? budgeted.objectionTo(request) : null;
+    return objection == null ? Result.OK : Result.of(ErrorCode.POLICY_VIOLATION, objection);
   }
 
   /** Identifies a client in the metadata history and in the audit log. */

@@ -1,6 +1,8 @@
 package io.millrace.server.handler.access;
 
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.request.CreateAcls;
 import io.millrace.metadata.request.DeleteAcls;
 import io.millrace.metadata.request.Result;
@@ -18,16 +20,19 @@ import io.millrace.protocol.message.DeleteAclsResponse.DeleteAclsFilterResult;
 import io.millrace.protocol.message.DescribeAclsRequest;
 import io.millrace.protocol.message.DescribeAclsResponse;
 import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,12 +91,29 @@ public final class AclRoutes {
     List<Acl> valid = new ArrayList<>();
     List<Result> checked =
         readAll(request.creations(), wire -> valid.add(AclMessages.acl(wire).validate()));
-    Function<Result, Reply> answer =
-        written ->
-            Reply.of(
-                new CreateAclsResponse(
-                    0, checked.stream().map(one -> creation(one.isOk() ? written : one)).toList()));
-    return controller.send(context, new CreateAcls(valid), TIMEOUT_MS, answer, answer);
+    Queue<Result> written = new ArrayDeque<>();
+    BiConsumer<List<Acl>, Result> note =
+        (part, result) -> written.addAll(Collections.nCopies(part.size(), result));
+    return controller
+        .sendInParts(
+            context,
+            new RequestParts<>(valid, AclRoutes::bytesOf, CreateAcls::new),
+            TIMEOUT_MS,
+            note,
+            note)
+        .thenApply(sent -> Reply.of(created(checked, written)));
+  }
+
+  private static long bytesOf(Acl acl) {
+    return MetadataChange.put(new MetadataRecord.AclRecord(acl)).maxBytes();
+  }
+
+  private static CreateAclsResponse created(List<Result> checked, Queue<Result> written) {
+    List<AclCreationResult> results = new ArrayList<>();
+    for (Result one : checked) {
+      results.add(creation(one.isOk() ? written.remove() : one));
+    }
+    return new CreateAclsResponse(0, results);
   }
 
   private CompletableFuture<Reply> delete(RequestContext context, DeleteAclsRequest request) {
@@ -130,7 +152,8 @@ public final class AclRoutes {
             "the request has "
                 + entries
                 + " entries, and the limit is "
-                + CreateAcls.MAX_PER_REQUEST);
+                + CreateAcls.MAX_PER_REQUEST
+                + "; divide it into smaller requests");
   }
 
   /** Whether each entry is valid. An invalid one does not affect the others. */

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.AlterPartitionReassignments.Change;
 import io.millrace.metadata.request.AlterPartitionReassignments.PartitionResult;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
@@ -15,6 +16,7 @@ import io.millrace.protocol.message.AlterPartitionReassignmentsResponse.Reassign
 import io.millrace.replication.PartitionConfigSource;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestLimits;
@@ -58,18 +60,34 @@ final class AlterPartitionReassignmentsHandler
       }
     }
     boolean anyFactor = request.allowReplicationFactorChange();
-    return controller.send(
-        context,
-        new AlterPartitionReassignments(changes, anyFactor),
-        request.timeoutMs(),
-        response -> answer(response, anyFactor),
-        failure ->
-            Reply.of(
-                AlterPartitionReassignmentsResponse.builder()
-                    .allowReplicationFactorChange(anyFactor)
-                    .errorCode(failure.error().code())
-                    .errorMessage(failure.message())
-                    .build()));
+    PartitionResults<PartitionResult> results = new PartitionResults<>();
+    return controller
+        .sendInParts(
+            context,
+            new RequestParts<>(
+                changes,
+                one -> RequestParts.bytesOfPartitions(one.topic(), 1),
+                part -> new AlterPartitionReassignments(part, anyFactor)),
+            request.timeoutMs(),
+            (part, response) -> results.answered(response.partitions()),
+            (part, failure) ->
+                results.failed(
+                    part,
+                    failure,
+                    one -> new PartitionResult(one.topic(), one.partition(), failure)))
+        .thenApply(
+            sent ->
+                results.reply(
+                    all -> answer(all, anyFactor), failure -> failed(failure, anyFactor)));
+  }
+
+  private static Reply failed(Result failure, boolean anyFactor) {
+    return Reply.of(
+        AlterPartitionReassignmentsResponse.builder()
+            .allowReplicationFactorChange(anyFactor)
+            .errorCode(failure.error().code())
+            .errorMessage(failure.message())
+            .build());
   }
 
   /** The value that the partition's leader enforces. */
@@ -81,9 +99,9 @@ final class AlterPartitionReassignmentsHandler
         : topics.minInSyncReplicas(name, state.replicationFactor());
   }
 
-  private static Reply answer(AlterPartitionReassignments.Response response, boolean anyFactor) {
+  private static Reply answer(List<PartitionResult> results, boolean anyFactor) {
     Map<String, List<ReassignablePartitionResponse>> byTopic = new LinkedHashMap<>();
-    for (PartitionResult one : response.partitions()) {
+    for (PartitionResult one : results) {
       byTopic
           .computeIfAbsent(one.topic(), topic -> new ArrayList<>())
           .add(

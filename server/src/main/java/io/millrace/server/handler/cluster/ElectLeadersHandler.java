@@ -10,6 +10,7 @@ import io.millrace.protocol.message.ElectLeadersResponse.PartitionResult;
 import io.millrace.protocol.message.ElectLeadersResponse.ReplicaElectionResult;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestLimits;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Elects leaders on request. */
@@ -39,12 +41,33 @@ final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequest> {
               context.version(),
               Result.of(ErrorCode.INVALID_REQUEST, "election type " + request.electionType())));
     }
-    return controller.send(
-        context,
-        new ElectLeaders(request.electionType() == UNCLEAN, wanted(request)),
-        request.timeoutMs(),
-        ElectLeadersHandler::answer,
-        failure -> failed(context.version(), failure));
+    boolean unclean = request.electionType() == UNCLEAN;
+    Function<Result, Reply> generalError = failure -> failed(context.version(), failure);
+    List<ElectLeaders.Partition> wanted = wanted(request);
+    if (wanted == null) {
+      return controller.send(
+          context,
+          new ElectLeaders(unclean, null),
+          request.timeoutMs(),
+          response -> answer(response.partitions()),
+          generalError);
+    }
+    PartitionResults<ElectLeaders.PartitionResult> results = new PartitionResults<>();
+    return controller
+        .sendInParts(
+            context,
+            new RequestParts<>(
+                wanted,
+                one -> RequestParts.bytesOfPartitions(one.topic(), 1),
+                part -> new ElectLeaders(unclean, part)),
+            request.timeoutMs(),
+            (part, response) -> results.answered(response.partitions()),
+            (part, failure) ->
+                results.failed(
+                    part,
+                    failure,
+                    one -> new ElectLeaders.PartitionResult(one.topic(), one.partition(), failure)))
+        .thenApply(sent -> results.reply(ElectLeadersHandler::answer, generalError));
   }
 
   private static @Nullable List<ElectLeaders.Partition> wanted(ElectLeadersRequest request) {
@@ -59,12 +82,12 @@ final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequest> {
           .partitions()
           .forEach(index -> wanted.add(new ElectLeaders.Partition(topic.topic(), index)));
     }
-    return wanted;
+    return wanted.stream().distinct().toList();
   }
 
-  private static Reply answer(ElectLeaders.Response response) {
+  private static Reply answer(List<ElectLeaders.PartitionResult> elections) {
     Map<String, List<PartitionResult>> byTopic = new LinkedHashMap<>();
-    for (ElectLeaders.PartitionResult one : response.partitions()) {
+    for (ElectLeaders.PartitionResult one : elections) {
       byTopic
           .computeIfAbsent(one.topic(), topic -> new ArrayList<>())
           .add(

@@ -18,6 +18,7 @@ import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramMechanism;
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -37,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class UserHandlers {
   private static final int TIMEOUT_MS = 30_000;
   private static final int MAX_SALT_BYTES = 256;
-  private static final int MAX_CHANGES = 1_000;
+  private static final int MAX_CHANGES = 10_000;
+
+  /** A user with the longest name and a credential for each mechanism. */
+  private static final int USER_BYTES = 2_000;
 
   private final Supplier<MetadataImage> image;
   private final ControllerCalls controller;
@@ -94,24 +98,27 @@ final class UserHandlers {
       Result tooMany =
           Result.of(
               ErrorCode.POLICY_VIOLATION,
-              "the request has " + count + " changes, the limit is " + MAX_CHANGES);
+              "the request has "
+                  + count
+                  + " changes, the limit is "
+                  + MAX_CHANGES
+                  + "; divide it into smaller requests");
       return CompletableFuture.completedFuture(answer(users, user -> tooMany));
     }
     Changes changes = new Changes();
     request.deletions().forEach(changes::remove);
     request.upsertions().forEach(changes::set);
     changes.valid.keySet().removeAll(changes.rejected.keySet());
-    return controller.send(
-        context,
-        new AlterUsers(changes.valid, CredentialsImage.Setup.random()),
-        TIMEOUT_MS,
-        response ->
-            answer(
-                users,
-                user ->
-                    Objects.requireNonNull(
-                        changes.rejected.getOrDefault(user, response.results().get(user)))),
-        failure -> answer(users, user -> changes.rejected.getOrDefault(user, failure)));
+    Map<String, Result> results = new HashMap<>(changes.rejected);
+    return controller
+        .sendInParts(
+            context,
+            new RequestParts<>(
+                List.copyOf(changes.valid.keySet()), user -> USER_BYTES, changes::requestFor),
+            TIMEOUT_MS,
+            (part, response) -> results.putAll(response.results()),
+            (part, failure) -> part.forEach(user -> results.put(user, failure)))
+        .thenApply(sent -> answer(users, user -> Objects.requireNonNull(results.get(user))));
   }
 
   private static Reply answer(Set<String> users, Function<String, Result> resultOf) {
@@ -128,6 +135,12 @@ final class UserHandlers {
   private static final class Changes {
     final Map<String, AlterUsers.Change> valid = new LinkedHashMap<>();
     final Map<String, Result> rejected = new HashMap<>();
+
+    AlterUsers requestFor(List<String> users) {
+      Map<String, AlterUsers.Change> part = new LinkedHashMap<>();
+      users.forEach(user -> part.put(user, of(user)));
+      return new AlterUsers(part, CredentialsImage.Setup.random());
+    }
 
     void remove(ScramCredentialDeletion deletion) {
       ScramMechanism mechanism = check(deletion.name(), deletion.mechanism());

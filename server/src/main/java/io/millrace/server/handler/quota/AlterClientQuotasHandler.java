@@ -16,6 +16,7 @@ import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.IpAddresses;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -52,18 +53,21 @@ final class AlterClientQuotasHandler implements RequestHandler<AlterClientQuotas
         answers.add(answer(entry, new Result(ErrorCode.INVALID_REQUEST, e.getMessage())));
       }
     }
-    CompletableFuture<List<Result>> results =
+    List<Result> inOrder = new ArrayList<>();
+    CompletableFuture<Void> sent =
         changes.isEmpty()
-            ? CompletableFuture.completedFuture(List.of())
-            : controller.send(
+            ? CompletableFuture.allOf()
+            : controller.sendInParts(
                 context,
-                new AlterConfigs(changes, request.validateOnly()),
+                new RequestParts<>(
+                    changes,
+                    RequestParts::bytesOfChange,
+                    part -> new AlterConfigs(part, request.validateOnly())),
                 TIMEOUT_MS,
-                response ->
-                    response.resources().stream().map(AlterConfigs.ResourceResult::result).toList(),
-                failure -> Collections.nCopies(changes.size(), failure));
-    return results.thenApply(
-        inOrder -> {
+                (part, response) -> response.resources().forEach(one -> inOrder.add(one.result())),
+                (part, failure) -> inOrder.addAll(Collections.nCopies(part.size(), failure)));
+    return sent.thenApply(
+        done -> {
           for (int i = 0; i < valid.size(); i++) {
             answers.add(answer(valid.get(i), inOrder.get(i)));
           }

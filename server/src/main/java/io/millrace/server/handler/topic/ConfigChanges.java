@@ -29,6 +29,7 @@ import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -124,18 +125,24 @@ final class ConfigChanges {
     if (valid.isEmpty()) {
       return CompletableFuture.completedFuture(outcomes);
     }
-    return controller.send(
-        context,
-        new AlterConfigs(valid, validateOnly),
-        TIMEOUT_MS,
-        response -> {
-          response.resources().forEach(one -> outcomes.add(outcome(one.resource(), one.result())));
-          return outcomes;
-        },
-        failure -> {
-          valid.forEach(one -> outcomes.add(outcome(one.resource(), failure)));
-          return outcomes;
-        });
+    return controller
+        .sendInParts(
+            context,
+            new RequestParts<>(valid, this::bytesOf, part -> new AlterConfigs(part, validateOnly)),
+            TIMEOUT_MS,
+            (part, response) ->
+                response
+                    .resources()
+                    .forEach(one -> outcomes.add(outcome(one.resource(), one.result()))),
+            (part, failure) -> part.forEach(one -> outcomes.add(outcome(one.resource(), failure))))
+        .thenApply(sent -> outcomes);
+  }
+
+  /** Includes the present configs, because a change can delete them or append to them. */
+  private long bytesOf(ResourceChange change) {
+    ConfigResource resource = change.resource();
+    return RequestParts.bytesOfChange(change)
+        + RequestParts.bytesOfConfigs(resource, image.get().configs().of(resource));
   }
 
   private static void audit(RequestContext context, List<Change> logLevels) {

@@ -16,6 +16,7 @@ import io.millrace.protocol.message.CreatePartitionsResponse.CreatePartitionsTop
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
@@ -47,7 +48,7 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
       } else if (InternalTopics.isInternal(topic.name())) {
         results.add(
             result(topic.name(), InternalTopics.refusal(topic.name(), "add partitions to")));
-      } else if (!quota.tryMutate(topic.name(), newPartitions(topic))) {
+      } else if (!quota.tryMutate(topic.name(), newPartitions(topic.name(), topic.count()))) {
         results.add(result(topic.name(), Allowance.MUTATION_REFUSED));
       } else {
         wanted.add(growth(topic));
@@ -57,30 +58,31 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
       return CompletableFuture.completedFuture(answer(results));
     }
     return controller
-        .send(
+        .sendInParts(
             context,
-            new CreatePartitions(wanted, request.validateOnly()),
+            new RequestParts<>(
+                wanted, this::bytesOf, part -> new CreatePartitions(part, request.validateOnly())),
             request.timeoutMs(),
-            response -> {
-              response.topics().forEach(one -> results.add(result(one.topic(), one.result())));
-              return results;
-            },
-            failure -> {
-              wanted.forEach(one -> results.add(result(one.topic(), failure)));
-              return results;
-            })
+            (part, response) ->
+                response.topics().forEach(one -> results.add(result(one.topic(), one.result()))),
+            (part, failure) -> part.forEach(one -> results.add(result(one.topic(), failure))))
         .thenApply(
-            all -> {
-              all.stream()
+            sent -> {
+              results.stream()
                   .filter(result -> result.errorCode() != ErrorCode.NONE.code())
                   .forEach(result -> quota.refund(result.name()));
-              return answer(all);
+              return answer(results);
             });
   }
 
-  private int newPartitions(CreatePartitionsTopic wanted) {
-    TopicImage topic = image.get().topics().topic(wanted.name());
-    return topic == null ? 0 : wanted.count() - topic.partitions().size();
+  private long bytesOf(Growth growth) {
+    return RequestParts.bytesOfPartitions(
+        growth.topic(), newPartitions(growth.topic(), growth.count()));
+  }
+
+  private int newPartitions(String name, int count) {
+    TopicImage topic = image.get().topics().topic(name);
+    return topic == null ? 0 : count - topic.partitions().size();
   }
 
   private static Growth growth(CreatePartitionsTopic topic) {

@@ -2,6 +2,7 @@ package io.millrace.server.handler.topic;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.TopicConfigs;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.CreatedTopic;
@@ -24,6 +25,7 @@ import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.QueueView;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
@@ -69,7 +71,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, CreateTopicsRequest request) {
-    Map<String, CreatableTopicResult> refused = new LinkedHashMap<>();
+    Map<String, CreatableTopicResult> results = new LinkedHashMap<>();
     Map<String, NewTopic> good = new LinkedHashMap<>();
     Set<String> twice = duplicates(request);
     Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
@@ -85,41 +87,46 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
         problem = Allowance.MUTATION_REFUSED;
       }
       if (problem != null) {
-        refused.put(topic.name(), failed(topic.name(), problem));
+        results.put(topic.name(), failed(topic.name(), problem));
       } else {
         good.put(topic.name(), newTopic(topic));
       }
     }
     if (good.isEmpty()) {
-      return CompletableFuture.completedFuture(answer(refused));
+      return CompletableFuture.completedFuture(answer(results));
     }
+    long requestId = ThreadLocalRandom.current().nextLong();
     return controller
-        .send(
+        .sendInParts(
             context,
-            new CreateTopics(
+            new RequestParts<>(
                 List.copyOf(good.values()),
-                request.validateOnly(),
-                ThreadLocalRandom.current().nextLong()),
+                CreateTopicsHandler::bytesOf,
+                part -> new CreateTopics(part, request.validateOnly(), requestId)),
             request.timeoutMs(),
-            response -> {
+            (part, response) -> {
               for (CreatedTopic created : response.topics()) {
                 NewTopic wanted = Objects.requireNonNull(good.get(created.name()));
-                refused.put(created.name(), result(context, wanted, created));
+                results.put(created.name(), result(context, wanted, created));
               }
-              return refused;
             },
-            failure -> {
-              good.keySet().forEach(name -> refused.put(name, failed(name, failure)));
-              return refused;
-            })
+            (part, failure) ->
+                part.forEach(topic -> results.put(topic.name(), failed(topic.name(), failure))))
         // The client may use the topic at once, so wait until this node is ready for it.
         .thenCompose(
-            results -> {
+            sent -> {
               results.values().stream()
                   .filter(result -> result.errorCode() != ErrorCode.NONE.code())
                   .forEach(result -> quota.refund(result.name()));
               return settled.get().thenApply(ready -> answer(results));
             });
+  }
+
+  private static long bytesOf(NewTopic topic) {
+    int partitions = Math.max(topic.partitions(), topic.assignments().size());
+    return RequestParts.bytesOfPartitions(topic.name(), partitions)
+        + RequestParts.bytesOfConfigs(
+            ConfigResource.topic(topic.name()), topic.configs().entrySet());
   }
 
   private int newPartitions(CreatableTopic topic) {

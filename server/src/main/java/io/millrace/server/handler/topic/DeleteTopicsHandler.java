@@ -1,5 +1,6 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
@@ -20,6 +21,7 @@ import io.millrace.server.config.TopicDefaults;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestParts;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
@@ -36,6 +38,9 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
 
   /** One controller write has room for them, and for what is kept to undelete them. */
   private static final int PARTITIONS_AT_ONCE = 2_000;
+
+  /** Configs of this size take as much of a write as a partition may. */
+  private static final int CONFIG_BYTES_PER_PARTITION = 300;
 
   private final MetadataClient metadata;
   private final ControllerCalls controller;
@@ -115,7 +120,7 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
     int partitions = 0;
     for (TopicRef ref : topics) {
       TopicImage topic = topic(image, ref);
-      int more = topic == null ? 1 : topic.partitions().size();
+      int more = topic == null ? 1 : topic.partitions().size() + weightOfConfigs(image, topic);
       partitions += more;
       if (parts.isEmpty() || partitions > maxPartitions) {
         parts.add(new ArrayList<>());
@@ -124,6 +129,13 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
       parts.get(parts.size() - 1).add(ref);
     }
     return parts;
+  }
+
+  private static int weightOfConfigs(MetadataImage image, TopicImage topic) {
+    ConfigResource resource = ConfigResource.topic(topic.name());
+    return (int)
+        (RequestParts.bytesOfConfigs(resource, image.configs().of(resource))
+            / CONFIG_BYTES_PER_PARTITION);
   }
 
   private CompletableFuture<List<DeletableTopicResult>> delete(

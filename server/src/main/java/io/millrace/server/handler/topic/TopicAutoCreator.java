@@ -2,6 +2,7 @@ package io.millrace.server.handler.topic;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.Futures;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.SchemaTopic;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicAutoCreator {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Each topic is a request to the controller, and heartbeats must not wait behind thousands. */
+  private static final int TOPICS_AT_ONCE = 256;
 
   private final MetadataClient metadata;
   private final TopicDefaults defaults;
@@ -103,22 +107,37 @@ public final class TopicAutoCreator {
   /** Creates topics on behalf of a client. A client over its quota gets a retriable error. */
   CompletableFuture<Map<String, ErrorCode>> create(
       Set<String> names, @Nullable RequestContext client) {
-    Map<String, CompletableFuture<ErrorCode>> outcomes = new HashMap<>();
-    for (String name : names) {
-      outcomes.put(name, createOne(name, Map.of(), client));
+    Allowance quota = client == null ? Allowance.UNLIMITED : client.peer().allowance();
+    Map<String, ErrorCode> failures = new ConcurrentHashMap<>();
+    List<String> all = List.copyOf(names);
+    CompletableFuture<Void> done = CompletableFuture.allOf();
+    for (int from = 0; from < all.size(); from += TOPICS_AT_ONCE) {
+      List<String> part = all.subList(from, Math.min(all.size(), from + TOPICS_AT_ONCE));
+      boolean isFirst = from == 0;
+      // A client that has gone needs no more topics, and no answer.
+      done =
+          done.thenCompose(
+              before ->
+                  isFirst || client == null || client.peer().isOpen()
+                      ? createAll(part, client, quota, failures)
+                      : CompletableFuture.allOf());
     }
-    return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture[]::new))
-        .thenCompose(all -> settled.get())
-        .thenApply(
-            ready -> {
-              Map<String, ErrorCode> failures = new HashMap<>();
-              outcomes.forEach(
-                  (name, outcome) -> {
-                    if (outcome.join() != ErrorCode.NONE) {
-                      failures.put(name, outcome.join());
-                    }
-                  });
-              return failures;
+    return done.thenCompose(created -> settled.get()).thenApply(ready -> failures);
+  }
+
+  private CompletableFuture<Void> createAll(
+      List<String> names,
+      @Nullable RequestContext client,
+      Allowance quota,
+      Map<String, ErrorCode> failures) {
+    return Futures.all(names, name -> createOne(name, Map.of(), client, quota))
+        .thenAccept(
+            errors -> {
+              for (int i = 0; i < names.size(); i++) {
+                if (errors.get(i) != ErrorCode.NONE) {
+                  failures.put(names.get(i), errors.get(i));
+                }
+              }
             });
   }
 
@@ -128,11 +147,11 @@ public final class TopicAutoCreator {
    * @param configs ignored for an internal topic, which has its own
    */
   public CompletableFuture<ErrorCode> createOne(String name, Map<String, String> configs) {
-    return createOne(name, configs, null);
+    return createOne(name, configs, null, Allowance.UNLIMITED);
   }
 
   private CompletableFuture<ErrorCode> createOne(
-      String name, Map<String, String> configs, @Nullable RequestContext client) {
+      String name, Map<String, String> configs, @Nullable RequestContext client, Allowance quota) {
     if (client != null && name.equals(SchemaTopic.NAME)) {
       // An empty one would keep a link from copying that of its source.
       return CompletableFuture.completedFuture(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -150,7 +169,7 @@ public final class TopicAutoCreator {
             isLinked ->
                 isLinked
                     ? CompletableFuture.completedFuture(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-                    : request(name, configs, client))
+                    : request(name, configs, client, quota))
         .whenComplete(
             (error, failure) -> {
               underWay.remove(name);
@@ -161,9 +180,8 @@ public final class TopicAutoCreator {
   }
 
   private CompletableFuture<ErrorCode> request(
-      String name, Map<String, String> configs, @Nullable RequestContext client) {
+      String name, Map<String, String> configs, @Nullable RequestContext client, Allowance quota) {
     NewTopic topic = newTopic(name, configs);
-    Allowance quota = client == null ? Allowance.UNLIMITED : client.peer().allowance();
     if (topic == null
         || !(internal.containsKey(name) || quota.tryMutate(name, topic.partitions()))) {
       return CompletableFuture.completedFuture(ErrorCode.LEADER_NOT_AVAILABLE);
