@@ -1,10 +1,11 @@
 #!/usr/bin/python3
 """Writes the data directories that ReleaseDataTest opens. Needs python3-confluent-kafka.
 
-TZ=UTC make-data.py BUILT_CHECKOUT NODES kill|stop FIRST_PORT OUTPUT.zip [features|recovered]
+TZ=UTC make-data.py BUILT_CHECKOUT NODES kill|stop FIRST_PORT OUTPUT.zip [features|recovered|segments]
 
 With "features", it adds what ReleaseFeaturesTest expects. That needs 1.0.0 or later.
-With "recovered", one node gets what ReleasedRecoveryDataIT expects. That needs 1.1.0 or later.
+With "recovered", one node gets what ReleasedRecoveryDataIT expects. That needs 1.2.0 or later.
+With "segments", it adds the log with several segments that ReleaseFeaturesTest expects.
 """
 
 import contextlib
@@ -29,7 +30,7 @@ def start(root: Path, i: int, members: range = ids) -> subprocess.Popen[bytes]:
     config.write_text(
         f"node.id={i}\nlog.dirs={root}/data/node-{i}\ncontroller.quorum.voters={voters}\noffsets.topic.num.partitions=1\n"
         f"listeners=PLAINTEXT://localhost:{port + i},CONTROLLER://localhost:{port + 5 + i}\n"
-        "http.listener=off\n"
+        "http.listener=off\ntransaction.state.log.num.partitions=1\n"
     )
     if recovered:
         with config.open("a") as more:
@@ -39,7 +40,7 @@ def start(root: Path, i: int, members: range = ids) -> subprocess.Popen[bytes]:
         with config.open("a") as more:
             more.write(
                 f"remote.storage.url=file://{root}/data/store\nremote.storage.max.lag.ms=1000\nlog.retention.check.interval.ms=500\n"
-                "transaction.state.log.num.partitions=1\nshare.coordinator.state.topic.num.partitions=1\n"
+                "share.coordinator.state.topic.num.partitions=1\n"
             )
     with open(root / f"{i}.log", "w") as log:
         return subprocess.Popen(
@@ -120,10 +121,38 @@ def use_features(root: Path) -> None:
     time.sleep(3)  # for the next backup of the configs
 
 
+def fill_segments() -> None:
+    """Every second transaction of ten records is aborted."""
+    future = 4_000_000_000_000  # or a search by time would find the first marker
+    millrace(
+        "topics create long --partitions 1 --config retention.ms=-1"
+        f" --config segment.bytes=150000 --config message.timestamp.after.max.ms={future}"
+    )
+    producer = Producer(
+        {"bootstrap.servers": f"localhost:{port + 1}", "transactional.id": "filler"}
+    )
+    producer.init_transactions()
+    for first in range(0, 110, 10):
+        producer.begin_transaction()
+        for i in range(first, first + 10):
+            producer.produce("long", str(i), key="k" * 5000, timestamp=future + i)
+            assert producer.flush(60) == 0
+        if first % 20:
+            producer.abort_transaction()
+        else:
+            producer.commit_transaction()
+
+
 def recover(root: Path) -> None:
+    """The backup lacks a topic, so the node sets that topic's log aside."""
+    backup = root / "early.backup"
+    millrace(f"metadata backup {backup}")
+    millrace("topics create forgotten --partitions 1")
+    millrace("produce forgotten", "aside\n")
     nodes[0].terminate()
     nodes[0].wait()
-    command = ["quorum", "recover", str(root / "1.properties"), "--yes"]
+    shutil.rmtree(root / "data/node-1/__metadata")
+    command = f"quorum recover {root}/1.properties --from {backup} --yes".split()
     subprocess.run([f"{checkout}/millrace", *command], check=True)
     nodes[0] = start(root, 1)
     await_ready(root)
@@ -134,7 +163,7 @@ def mirror(root: Path) -> None:
     source.mkdir()
     nodes.append(start(source, 2, members))
     await_ready(source, members)
-    millrace("topics create copied --partitions 1", node=2)
+    millrace("topics create copied --partitions 1 --config segment.ms=86400000", node=2)
     millrace("produce copied", "x\ny\n", node=2)
     # The archive lacks this file, so a node that opens it connects to nothing.
     login = source / "client.properties"
@@ -165,6 +194,8 @@ with tempfile.TemporaryDirectory() as temporary:
         fill()
         if features:
             use_features(root)
+        if "segments" in extras:
+            fill_segments()
         if recovered:
             use_recovery_features(root)
     finally:

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.history.MarkFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,9 @@ class ReleaseDataTest {
     "42c2daba,1,stop",
     "42c2daba,3,kill",
     "120fcfaf,1,stop",
-    "120fcfaf,3,kill"
+    "120fcfaf,3,kill",
+    "9ba17da9,1,stop",
+    "9ba17da9,3,kill"
   })
   void dataOfARelease_opensWhole(String release, int count, String ending) throws Exception {
     ReleaseArchive archive = unpack(release + "-" + count + "-" + ending, count);
@@ -55,6 +58,14 @@ class ReleaseDataTest {
     if (count == 1) {
       assertOpensWhole(archive);
     }
+  }
+
+  /** A node ignores a mark that it cannot read, so a successful start does not show this. */
+  @Test
+  void directoryMarkOfARelease_isReadable() throws IOException {
+    unpack("9ba17da9-3-kill", 3);
+
+    assertThat(MarkFile.read(directory.resolve("node-1"))).isPresent();
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +31,7 @@ class ReleaseFeaturesTest {
   private static final TopicPartition HISTORY = new TopicPartition("history", 0);
 
   @ParameterizedTest
-  @ValueSource(strings = {"42c2daba", "120fcfaf"})
+  @ValueSource(strings = {"42c2daba", "120fcfaf", "9ba17da9"})
   void everyFeature_continuesWhereTheReleaseStopped(String release, @TempDir Path directory)
       throws Exception {
     ReleaseArchive archive = ReleaseArchive.unpack(release + "-features", 1, directory);
@@ -61,6 +63,27 @@ class ReleaseFeaturesTest {
                   HISTORY.topic(), 0, archive.clock().wallMillis(), "key", "third"));
       TestNodes.awaitTrue(() -> lastUploaded(admin) >= offset);
       assertThat(read(node, HISTORY, 3)).containsExactly("first", "second", "third");
+    }
+  }
+
+  /** Timestamps rise by one. Every second transaction of ten records was aborted. */
+  @Test
+  void logWithSeveralSegments_keepsItsTimesAndAbortedTransactions(@TempDir Path directory)
+      throws Exception {
+    long firstTimestamp = 4_000_000_000_000L;
+    var log = new TopicPartition("long", 0);
+    List<String> committed =
+        IntStream.range(0, 110).filter(i -> i % 20 < 10).mapToObj(Integer::toString).toList();
+    ReleaseArchive archive = ReleaseArchive.unpack("9ba17da9-segments", 1, directory);
+
+    try (Node node = TestNodes.await(archive.start().get(0));
+        Admin admin = Admin.create(Map.of("bootstrap.servers", address(node)))) {
+      assertThat(read(node, log, committed.size())).isEqualTo(committed);
+      for (int i = 0; i < 110; i += 7) {
+        var found = admin.listOffsets(Map.of(log, OffsetSpec.forTimestamp(firstTimestamp + i)));
+        int markers = i / 10;
+        assertThat(found.partitionResult(log).get().offset()).isEqualTo(i + markers);
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import io.millrace.client.OffsetReset;
 import io.millrace.client.TopicPartition;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ShiftedClock;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
@@ -99,6 +100,10 @@ final class CommandCluster implements AutoCloseable {
 
   String bootstrap() {
     return "localhost:" + running.values().iterator().next().port();
+  }
+
+  MetadataImage image(int id) {
+    return Objects.requireNonNull(running.get(id)).image();
   }
 
   String schemaRegistryUrl(int id) {

@@ -3,6 +3,8 @@ package io.millrace.tools.e2e;
 import static io.millrace.tools.e2e.CommandCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.link.sync.Ledger;
+import io.millrace.metadata.image.LedgerEntry;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.ReleaseArchive;
 import io.millrace.tools.CommandNode;
@@ -16,18 +18,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens a killed node of 1.1.0 that has a recovered quorum, a deleted topic, a mirror, a schema and
- * a backup of its metadata.
+ * Opens a killed node of a release that has a recovered quorum, a deleted topic, a mirror, a schema
+ * and a backup of its metadata.
  */
 @Tag("thorough")
 @Timeout(300)
 class ReleasedRecoveryDataIT {
   @TempDir Path directory;
 
-  private CommandCluster unpack() throws IOException {
-    ReleaseArchive archive = ReleaseArchive.unpack("120fcfaf-recovered", 1, directory);
+  private CommandCluster unpack(String release) throws IOException {
+    ReleaseArchive archive = ReleaseArchive.unpack(release + "-recovered", 1, directory);
     var settings = Map.of("schema.registry.listener", "localhost:0", "http.listener", "off");
     var cluster = new CommandCluster(directory, 1, settings);
     cluster.time.setError(
@@ -35,17 +39,19 @@ class ReleasedRecoveryDataIT {
     return cluster;
   }
 
-  @Test
-  void everyFeature_continuesWhereTheReleaseStopped() throws IOException {
-    try (CommandCluster cluster = unpack()) {
+  @ParameterizedTest
+  @ValueSource(strings = {"120fcfaf", "9ba17da9"})
+  void everyFeature_continuesWhereTheReleaseStopped(String release) throws IOException {
+    try (CommandCluster cluster = unpack(release)) {
       cluster.start(NodeEnvironment.ofProcess(), 1);
       assertWhole(cluster);
     }
   }
 
-  @Test
-  void backupOfTheRelease_recoversTheQuorum() throws IOException {
-    try (CommandCluster cluster = unpack()) {
+  @ParameterizedTest
+  @ValueSource(strings = {"120fcfaf", "9ba17da9"})
+  void backupOfTheRelease_recoversTheQuorum(String release) throws IOException {
+    try (CommandCluster cluster = unpack(release)) {
       Files.move(directory.resolve("node-1/__metadata"), directory.resolve("lost"));
       Path config = directory.resolve("node.properties");
       cluster.writeConfig(1, config);
@@ -58,6 +64,21 @@ class ReleasedRecoveryDataIT {
       assertThat(recovery.code()).as("%s", recovery).isZero();
       cluster.start(NodeEnvironment.ofProcess(), 1);
       assertWhole(cluster);
+    }
+  }
+
+  @Test
+  void ledgerAndLogThatWasSetAside_areKept() throws IOException {
+    try (CommandCluster cluster = unpack("9ba17da9")) {
+      cluster.start(NodeEnvironment.ofProcess(), 1);
+
+      String configs = LedgerEntry.path("old", Ledger.Section.TOPIC_CONFIGS.name(), "");
+      assertThat(cluster.image(1).links().ledgerEntries(configs))
+          .anyMatch(entry -> entry.items().contains("segment.ms"));
+
+      await("the log is listed", () -> cluster.ok("topics list --deleted").contains("forgotten"));
+      cluster.ok("topics undelete forgotten");
+      assertThat(cluster.consume("forgotten")).containsExactly("aside");
     }
   }
 

@@ -65,8 +65,8 @@ class LinkUpgradeIT {
       replace(standby, 2, BrokerKind.MILLRACE);
       copyAndFailOver("new", source.address(1), there, here);
       assertThat(write(standby.bootstrap(), "old", 0))
-          .as("after a record and the marker of the earlier switch")
-          .isEqualTo(2);
+          .as("after the copied record, because a switch takes no offset")
+          .isEqualTo(1);
 
       replace(standby, 1, BrokerKind.PREVIOUS_RELEASE);
       copy("back", source.address(1), there, here);
