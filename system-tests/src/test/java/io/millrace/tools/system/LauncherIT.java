@@ -105,6 +105,54 @@ final class LauncherIT {
         .contains("-XX:AOTCacheOutput", "-XX:-AOTAdapterCaching");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "node start, 2000, '', '', 512m",
+    "node start, 15600, '', '', 2048m",
+    "node start --daemon, 15600, '', '', 2048m",
+    "node start --from-env, 15600, '', '', 2048m",
+    "node start, 256000, '', '', 8192m",
+    "node start, 256000, slice/memory.max, '', 1024m",
+    "node start, 256000, memory/old/memory.limit_in_bytes, '', 1024m",
+    "node start --from-env, 256000, memory.max, '', 3200m",
+    "node start, 256000, '', MILLRACE_HEAP=3g, 3g",
+    "node start, 2000, '', MILLRACE_MIN_HEAP_MB=1024, 1024m",
+    "quickstart, 256000, '', '', 512m"
+  })
+  void heap_followsTheMemoryOfTheMachineAndTheCgroup(
+      String line, int machineMb, String fileWithLimit, String variable, String heap)
+      throws Exception {
+    // given: a machine whose files are below the working directory
+    Path java = fakeJava("#!/usr/bin/env bash\necho \"$@\"\n");
+    write("proc/self/cgroup", "4:memory:/old\n0::/slice/service\n");
+    write("sys/fs/cgroup/slice/service/memory.max", "max\n");
+    if (!fileWithLimit.isEmpty()) {
+      write("sys/fs/cgroup/" + fileWithLimit, (8L << 30) + "\n");
+    }
+    write(
+        "machine.sh",
+        """
+        cat() { command cat "${@/#/.}"; }
+        getconf() { [ "$1" = PAGESIZE ] && echo 4096 || echo %d; }
+        unset MILLRACE_HEAP
+        export MILLRACE_NO_BUILD=1 %s
+        """
+            .formatted(machineMb * 256, variable));
+
+    // when
+    String arguments =
+        run(home, line, Map.of("JAVA_HOME", java.toString(), "BASH_ENV", "./machine.sh"));
+
+    // then
+    assertThat(arguments).contains("-Xmx" + heap + " -XX:MaxDirectMemorySize=" + heap);
+  }
+
+  private void write(String name, String content) throws IOException {
+    Path file = home.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, content);
+  }
+
   private List<String> classPath(String line, Map<String, String> environment) throws Exception {
     String path = run(home, line, environment).replaceAll("(?s).* -cp | io.millrace.*", "");
     return Stream.of(path.split(":")).map(jar -> jar.replaceFirst(".*/", "")).toList();
