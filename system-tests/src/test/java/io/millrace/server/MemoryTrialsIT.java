@@ -25,12 +25,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +52,7 @@ class MemoryTrialsIT {
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(2);
   private final List<TrialConnection> connections = new ArrayList<>();
+  private String jvmOptions = QuickJvm.OPTIONS;
   private Process node;
   private TrialConnection client;
 
@@ -208,6 +211,38 @@ class MemoryTrialsIT {
               i -> request(ApiKey.DELETE_GROUPS, 1, Map.of("groupsNames", List.of(groups.get(i)))));
     }
     await(commit("after"), 2);
+  }
+
+  @Test
+  void twelveDisks_takeMoreRecordsThanTheDirectMemoryHolds() throws Exception {
+    String disks = IntStream.range(1, 12).mapToObj(i -> ",disk" + i).collect(Collectors.joining());
+    Files.writeString(
+        directory.resolve("node.properties"), "\nlog.dirs=data" + disks, StandardOpenOption.APPEND);
+    jvmOptions += " -XX:MaxDirectMemorySize=128m";
+    start("128m");
+    await(topic("wide", 24), 4);
+    for (int partition = 0; partition < 24; partition++) {
+      await(
+          request(
+              ApiKey.LIST_OFFSETS,
+              1,
+              Map.of(
+                  "replicaId", -1, "name", "wide", "partitionIndex", partition, "timestamp", -1L)),
+          1);
+    }
+
+    assertThat(flood(800, 7, i -> largeWrite(i % 24))).isEqualTo(800);
+  }
+
+  private static RequestMessage largeWrite(int partition) {
+    var batch =
+        new RecordBatchBuilder(1 << 20).append(System.currentTimeMillis(), null, new byte[200_000]);
+    var data = new ProduceRequest.PartitionProduceData(partition, batch.build());
+    return ProduceRequest.builder()
+        .acks((short) -1)
+        .timeoutMs(60_000)
+        .topicData(List.of(new ProduceRequest.TopicProduceData("wide", Uuid.ZERO, List.of(data))))
+        .build();
   }
 
   private void floodOffsets(int groups) throws IOException {
@@ -404,12 +439,7 @@ class MemoryTrialsIT {
         .environment()
         .putAll(
             Map.of(
-                "MILLRACE_HEAP",
-                heap,
-                "MILLRACE_NO_BUILD",
-                "1",
-                "MILLRACE_JVM_OPTS",
-                QuickJvm.OPTIONS));
+                "MILLRACE_HEAP", heap, "MILLRACE_NO_BUILD", "1", "MILLRACE_JVM_OPTS", jvmOptions));
     node = command.start();
     // Without the usual limit of a minute, because thousands of logs may need recovery.
     while (!log().contains("Ready for clients")) {

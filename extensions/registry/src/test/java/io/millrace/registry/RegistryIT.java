@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.server.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,9 @@ class RegistryIT {
                   .id())
           .isEqualTo(42);
       assertThat(others.get(0).get("/schemas/ids/42").schema()).hasSizeGreaterThan(700_000);
+      // The large schema counts as state.
+      var total = Metric.MEMORY_USED_BYTES.with("total");
+      Nodes.await(() -> cluster.node(leader).metrics().value(total).orElseThrow() > 700_000);
     }
   }
 
