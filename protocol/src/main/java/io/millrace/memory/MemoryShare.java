@@ -11,7 +11,7 @@ public enum MemoryShare {
   OPEN_QUEUE_BATCHES(Kind.HEAP, 1 / 32.0, 16),
   /** What compaction has for keys while the state takes its whole share. */
   CLEANER_RESERVE(Kind.HEAP, 1 / 32.0, 128),
-  /** What the shares of the kind {@link Kind#WORK} have while the state takes its whole share. */
+  /** What reads and other brief work have while the state takes its whole share. */
   WORK_RESERVE(Kind.HEAP, 0.1),
 
   /** The pool of the budgets for groups, producers, topics and so on. */

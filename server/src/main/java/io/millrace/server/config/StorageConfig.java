@@ -73,7 +73,7 @@ public record StorageConfig(
               1,
               Long.MAX_VALUE,
               "Memory for keys while logs are compacted, for all threads together; allocated as"
-                  + " needed.")
+                  + " needed, and as far as the heap has room.")
           .usable(MIN_BUFFER_PER_THREAD, 16L << 30);
   static final ConfigKey<Long> CLEANER_BACKOFF =
       ConfigKey.bigInteger(
