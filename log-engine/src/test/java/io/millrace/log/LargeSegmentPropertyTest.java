@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.SegmentCheckpoint;
@@ -39,8 +40,8 @@ final class LargeSegmentPropertyTest {
 
   private final List<Written> model = new ArrayList<>();
   private final Map<String, byte[]> earlier = new HashMap<>();
-  private LogFixture fixture;
-  private SplittableRandom random;
+  private final LogFixture fixture = new LogFixture("segment.bytes", "3500000");
+  private SplittableRandom random = new SplittableRandom(0);
   private int epoch = LogFixture.EPOCH;
 
   static List<Long> seeds() {
@@ -51,9 +52,8 @@ final class LargeSegmentPropertyTest {
   @MethodSource("seeds")
   void readsSearchesAndProducers_agreeWithTheModel(long seed) throws IOException {
     random = new SplittableRandom(seed);
-    fixture =
-        new LogFixture(
-            "segment.bytes", "3500000", "index.interval.bytes", seed % 2 == 0 ? "4096" : "0");
+    fixture.config = fixture.configWith("index.interval.bytes", seed % 2 == 0 ? "4096" : "0");
+    fixture.log.reconfigure(fixture.config);
     append(900);
     checkpoint();
     assertThat(optionalFiles()).hasSize(2);
@@ -121,7 +121,7 @@ final class LargeSegmentPropertyTest {
     fixture.commitAndCheckpoint();
     for (String file : optionalFiles()) {
       if (!earlier.containsKey(file) || random.nextBoolean()) {
-        earlier.put(file, AtomicFile.read(fixture.disk, file));
+        earlier.put(file, requireNonNull(AtomicFile.read(fixture.disk, file)));
       }
     }
   }
@@ -144,7 +144,7 @@ final class LargeSegmentPropertyTest {
 
   private void harmFiles() throws IOException {
     for (String file : optionalFiles()) {
-      byte[] content = AtomicFile.read(fixture.disk, file);
+      byte[] content = requireNonNull(AtomicFile.read(fixture.disk, file));
       Harm harm =
           random.nextBoolean() || content.length < 100
               ? Harm.STALE
@@ -192,6 +192,6 @@ final class LargeSegmentPropertyTest {
             .filter(offset -> model.get(offset).timestamp() >= timestamp)
             .findFirst()
             .orElseThrow();
-    assertThat(fixture.log.offsetForTimestamp(timestamp).offset()).isEqualTo(first);
+    assertThat(requireNonNull(fixture.log.offsetForTimestamp(timestamp)).offset()).isEqualTo(first);
   }
 }

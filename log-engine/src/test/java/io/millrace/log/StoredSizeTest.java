@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.Segment;
@@ -79,10 +80,33 @@ final class StoredSizeTest {
   }
 
   @Test
+  void logWhoseFollowersLag_getsItsCheckpointWhenTheyReachIt() {
+    append(500);
+    for (int round = 1; round <= 6; round++) {
+      fixture.log.setHighWatermark(round == 6 ? 500 : round);
+      fixture.clock.advanceMillis(fixture.managerConfig.checkpointIntervalMs());
+      fixture.run();
+      append(1);
+    }
+
+    assertThat(bytesReadBy(fixture::killAndReopen)).isLessThan(150_000);
+  }
+
+  @Test
+  void startWithoutTheJournal_scansTheWholeSegment() throws IOException {
+    fixture = new LogFixture();
+    append(500);
+    fixture.commitAndCheckpoint();
+    fixture.disk.delete("journal.0");
+
+    assertThat(bytesReadBy(fixture::killAndReopen)).isGreaterThan(2_000_000);
+  }
+
+  @Test
   void damageBeforeTheCheckpoint_isFoundBeforeItIsServed() throws IOException {
     append(500);
     fixture.commitAndCheckpoint();
-    long position = CompactedLog.segments(fixture).get(0).find(100).position();
+    long position = requireNonNull(CompactedLog.segments(fixture).get(0).find(100)).position();
     fixture.disk.corrupt("orders-3/" + SegmentFiles.name(0, SegmentFiles.LOG), position + 500);
     fixture.killAndReopen();
 
@@ -116,7 +140,8 @@ final class StoredSizeTest {
     long read =
         bytesReadBy(
             () ->
-                assertThat(fixture.log.offsetForTimestamp(START_MS + offset).offset())
+                assertThat(
+                        requireNonNull(fixture.log.offsetForTimestamp(START_MS + offset)).offset())
                     .isEqualTo(offset));
 
     assertThat(read).isLessThan(30_000 + segments * 5_000L);
@@ -158,8 +183,8 @@ final class StoredSizeTest {
     }
     fixture.crashAndReopen();
     Segment cleaned = CompactedLog.segments(fixture).get(0);
-    assertThat(cleaned.find(0).offset()).isEqualTo(50);
-    assertThat(cleaned.positionBefore(250)).isEqualTo(cleaned.find(250).position());
+    assertThat(requireNonNull(cleaned.find(0)).offset()).isEqualTo(50);
+    assertThat(cleaned.positionBefore(250)).isEqualTo(requireNonNull(cleaned.find(250)).position());
 
     fixture.log.advanceLogStart(700);
     fixture.run();
@@ -185,6 +210,7 @@ final class StoredSizeTest {
     fixture.run();
 
     assertThat(CompactedLog.segments(fixture)).hasSize(2);
-    assertThat(CompactedLog.segments(fixture).get(1).aborted().inMemory().list()).hasSize(4);
+    assertThat(requireNonNull(CompactedLog.segments(fixture).get(1).aborted().inMemory()).list())
+        .hasSize(4);
   }
 }

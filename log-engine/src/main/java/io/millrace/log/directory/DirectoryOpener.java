@@ -11,6 +11,7 @@ import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.segment.DamagedSegmentException;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
@@ -126,6 +127,12 @@ final class DirectoryOpener {
         stored == null ? new HashMap<>(new OffsetsCheckpoint(storage).readCopy()) : stored;
     checkpointLost = stored == null;
     boolean agrees = checkpointLost || new OffsetsCheckpoint(storage).reconcile(checkpoint);
+    if (!isMarked && !isNew) {
+      LOG.info(
+          "recovering log directory after an unclean stop path={} logs={}",
+          storage.describe(),
+          checkpoint.size());
+    }
     journal = runtime.journal().open(isMarked, this::createAgain, runtime.parallel());
     boolean clean = isMarked && agrees && !runtime.journal().wasRunning();
     if (isMarked && !clean) {
@@ -364,6 +371,10 @@ final class DirectoryOpener {
       }
       if (checkpointLost) {
         durableEnd = Math.max(durableEnd, LogRecovery.indexedEnd(storage, name));
+      }
+      if (!clean && runtime.journal().wasDamaged()) {
+        // The checkpoint may cover records that only the journal had.
+        SegmentCheckpoint.delete(storage, name);
       }
       LogRecovery recovery =
           new LogRecovery(

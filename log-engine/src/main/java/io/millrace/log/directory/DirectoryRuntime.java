@@ -388,7 +388,7 @@ final class DirectoryRuntime implements LogHost {
 
   private void scheduleCheckpoint() {
     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.checkpointIntervalMs());
-    // A little earlier, so that their records are flushed and committed in time.
+    // Segment checkpoints are taken early, so that their records are committed in time.
     appendLoop.schedule(this::takeSegmentCheckpoints, intervalNanos / 10 * 9);
     appendLoop.schedule(
         () -> {

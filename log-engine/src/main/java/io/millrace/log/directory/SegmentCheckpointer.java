@@ -8,6 +8,7 @@ import io.millrace.log.storage.LogStorage;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +27,14 @@ final class SegmentCheckpointer {
 
   private static final int BACKLOG_STEP_BYTES = 16 << 10;
   private static final int MAX_ROUND_HEAP_BYTES = 2 << 20;
+  private static final int MAX_WAITING_HEAP_BYTES = 1 << 20;
 
   private record Backlog(SegmentedLog log, long bytes) {}
 
-  private record Taken(LogCheckpoints.Pending checkpoint, long round) {}
-
   private final LogStorage storage;
   private final FlushLoopWork disk;
-  private final Map<SegmentedLog, Taken> taken = new LinkedHashMap<>();
-  private long round;
+  private final Map<SegmentedLog, LogCheckpoints.Pending> taken = new LinkedHashMap<>();
+
   private volatile boolean writing;
 
   SegmentCheckpointer(LogStorage storage, FlushLoopWork disk) {
@@ -49,9 +49,7 @@ final class SegmentCheckpointer {
     if (writing) {
       return;
     }
-    round++;
-    // Without flush.before.ack, a log needs a second round. A stuck log must not block the others.
-    taken.values().removeIf(old -> old.round() < round - 1);
+    limitWaiting();
     List<Backlog> backlogs =
         logs.stream()
             .filter(log -> !taken.containsKey(log))
@@ -59,7 +57,7 @@ final class SegmentCheckpointer {
             .filter(backlog -> backlog.bytes() > 0)
             .sorted(Comparator.comparingLong(Backlog::bytes).reversed())
             .toList();
-    long heapBytes = taken.values().stream().mapToLong(old -> old.checkpoint().heapBytes()).sum();
+    long heapBytes = 0;
     long neededBytes = 0;
     for (Backlog backlog : backlogs) {
       if (backlog.bytes() < neededBytes || heapBytes >= MAX_ROUND_HEAP_BYTES) {
@@ -67,9 +65,25 @@ final class SegmentCheckpointer {
       }
       LogCheckpoints.Pending checkpoint = backlog.log().checkpoints().take();
       if (checkpoint != null) {
-        taken.put(backlog.log(), new Taken(checkpoint, round));
+        taken.put(backlog.log(), checkpoint);
         heapBytes += checkpoint.heapBytes();
         neededBytes += BACKLOG_STEP_BYTES;
+      }
+    }
+  }
+
+  /**
+   * Checkpoints of earlier rounds wait for a flush or for followers. Those that do not fit are
+   * dropped.
+   */
+  private void limitWaiting() {
+    long heapBytes = 0;
+    for (Iterator<LogCheckpoints.Pending> all = taken.values().iterator(); all.hasNext(); ) {
+      LogCheckpoints.Pending waiting = all.next();
+      if (waiting.isObsolete() || heapBytes >= MAX_WAITING_HEAP_BYTES) {
+        all.remove();
+      } else {
+        heapBytes += waiting.heapBytes();
       }
     }
   }
@@ -80,7 +94,7 @@ final class SegmentCheckpointer {
       return;
     }
     Queue<LogCheckpoints.Pending> ready = new ArrayDeque<>();
-    taken.values().removeIf(each -> each.checkpoint().isReady() && ready.add(each.checkpoint()));
+    taken.values().removeIf(each -> each.isReady() && ready.add(each));
     if (!ready.isEmpty()) {
       writing = true;
       disk.run(

@@ -26,13 +26,19 @@ public final class LogCheckpoints {
   private final LogState state;
   private volatile int storedBytes;
 
+  /** Where the last checkpoint was taken. The next one waits until that is committed. */
+  private long takenEnd;
+
   LogCheckpoints(LogState state) {
     this.state = state;
   }
 
   /** How many bytes a new checkpoint would save a start; 0 if that is not worth the write. */
   public long backlogBytes() {
-    long bytes = state.isOffline() ? 0 : state.segments.active().bytesAfterCheckpoint();
+    Segment active = state.segments.active();
+    boolean isStalled = state.offsets.highWatermarkAcquire() < Math.min(takenEnd, state.nextOffset);
+    long bytes =
+        state.isOffline() || isStalled ? 0 : active.endPosition() - active.checkpointedPosition();
     return bytes > (long) BYTES_PER_STORED_BYTE * storedBytes ? bytes : 0;
   }
 
@@ -40,6 +46,7 @@ public final class LogCheckpoints {
   public @Nullable Pending take() {
     Segment active = state.segments.active();
     assert active.nextOffset() == state.nextOffset : "batches are staged in " + state.path();
+    takenEnd = state.nextOffset;
     int epoch = state.epochs.epochAt(state.nextOffset - 1);
     SegmentCheckpoint taken = active.checkpoint(epoch, state.producers.encode());
     return taken == null ? null : new Pending(active, taken);
@@ -52,6 +59,7 @@ public final class LogCheckpoints {
    * @return the checkpoint that is left
    */
   @Nullable SegmentCheckpoint afterTruncation() throws IOException {
+    takenEnd = 0;
     SegmentCheckpoint stored =
         SegmentCheckpoint.read(state.storage, state.directory(), state.id.topicId());
     if (stored == null || stored.baseOffset() != state.segments.active().baseOffset()) {
@@ -82,16 +90,27 @@ public final class LogCheckpoints {
           <= Math.min(state.checkpointedEnd, state.offsets.highWatermarkAcquire());
     }
 
+    /** Whether the log was closed, truncated or rolled since. Any thread. */
+    public boolean isObsolete() {
+      return state.isOffline() || !segment.equals(state.segments.active());
+    }
+
     /** Flush loop. A failure only makes the next start read more. */
     public void write() {
-      if (state.isOffline() || !segment.equals(state.segments.active())) {
+      if (isObsolete()) {
         return;
       }
       try {
+        boolean isFirst = segment.checkpointedPosition() == 0;
         storedBytes = checkpoint.write(state.storage, state.directory(), state.id.topicId());
         segment.checkpointed(checkpoint);
-        if (segment.isDeleted()) { // truncated meanwhile
+        boolean wasTruncated = segment.isDeleted();
+        if (wasTruncated) {
           SegmentCheckpoint.delete(state.storage, state.directory());
+        }
+        // Otherwise a power cut can only bring back an earlier checkpoint of this segment.
+        if (isFirst || wasTruncated) {
+          state.storage.syncDirectory(state.directory());
         }
       } catch (IOException e) {
         LOG.debug("cannot write the checkpoint of a segment path={}", state.path(), e);

@@ -645,7 +645,7 @@ public final class LogRecovery {
   }
 
   /**
-   * Notes the leader epoch of a batch, unless the checkpoint covers the batch: then its epoch was
+   * Notes the leader epoch of a batch, unless it is below the recovery point: then its epoch was
    * read from the file. The checksum does not cover the epoch, so it is compared with those of the
    * next batch and of the file.
    *

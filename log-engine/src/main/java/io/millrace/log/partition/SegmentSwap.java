@@ -96,8 +96,9 @@ public final class SegmentSwap {
   /** Writes the intention; on disk when it returns. Cleaner loop. */
   public void writeIntention(LogStorage storage, String directory) throws IOException {
     SegmentCheckpoint checkpoint = SegmentCheckpoint.read(storage, directory, state.id.topicId());
-    if (checkpoint != null && checkpoint.baseOffset() < cleaned.nextOffset()) {
-      SegmentCheckpoint.delete(storage, directory); // a cleaning can move batches and keep the end
+    // The old checkpoint of a cleaned segment could still seem to fit.
+    if (checkpoint == null || checkpoint.baseOffset() < cleaned.nextOffset()) {
+      SegmentCheckpoint.delete(storage, directory);
     }
     byte[] end = ByteBuffer.allocate(Long.BYTES).putLong(0, cleaned.nextOffset()).array();
     AtomicFile.write(storage, directory, intentionName(), end);

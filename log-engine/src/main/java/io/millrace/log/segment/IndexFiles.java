@@ -7,6 +7,7 @@ import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,11 @@ record IndexFiles(LogStorage storage, String directory, long baseOffset) {
 
   /** The pages beside these files. */
   IndexPages pages() {
-    return new IndexPages(storage, path(SegmentFiles.INDEX_PAGES));
+    return pages(() -> true);
+  }
+
+  IndexPages pages(BooleanSupplier isWritable) {
+    return new IndexPages(storage, path(SegmentFiles.INDEX_PAGES), isWritable);
   }
 
   /** An empty index that uses the {@link #pages}. */

@@ -7,8 +7,9 @@ import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,24 +35,29 @@ final class IndexPages {
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
   static final int MAX_ENTRIES = (PAGE_BYTES - HEADER_BYTES) / Entry.BYTES;
 
-  /** A region of large batches has fewer, and scanning it costs about as much as a page. */
+  /** A region of large batches has fewer entries, and scanning it costs about as much as a page. */
   private static final int MIN_ENTRIES = 12;
 
   private record Page(Entry head, Entry nextHead, SparseIndex entries) {}
 
   private final LogStorage storage;
 
-  /** Null if the segment has given up its name. */
-  private volatile @Nullable String path;
+  private final BooleanSupplier isWritable;
+  private volatile String path;
 
+  /** Asked once for each segment, because that is slow. Its pages take at most 8 MiB. */
   private volatile boolean hasRoom;
 
-  /** Weak, so that the heap does not grow with the segments that were read. */
-  private volatile WeakReference<Page> lastRead = new WeakReference<>(null);
+  /**
+   * The last even and odd page, because a read looks up its start and its end. Weak, so that the
+   * heap does not grow with the segments that were read.
+   */
+  private final AtomicReferenceArray<WeakReference<Page>> lastRead = new AtomicReferenceArray<>(2);
 
-  IndexPages(LogStorage storage, @Nullable String path) {
+  IndexPages(LogStorage storage, String path, BooleanSupplier isWritable) {
     this.storage = storage;
     this.path = path;
+    this.isWritable = isWritable;
   }
 
   static int regionOf(Entry entry) {
@@ -69,24 +75,23 @@ final class IndexPages {
 
   /** Writes the page of a region, whose head has the given number among the entries. */
   void write(SparseIndex entries, int headNumber, Entry nextHead) {
-    String name = path;
-    if (name == null || entries.size() - headNumber <= MIN_ENTRIES) {
+    if (!isWritable.getAsBoolean() || entries.size() - headNumber <= MIN_ENTRIES) {
       return;
     }
     ByteBuffer page = encode(entries, headNumber, nextHead);
     long position = (long) regionOf(entries.get(headNumber)) * PAGE_BYTES;
-    lastRead.clear();
+
     hasRoom = hasRoom || FreeSpace.allowsOptionalFiles(storage);
     if (!hasRoom) {
       return;
     }
-    try (LogFile file = storage.open(name, true)) {
-      // The index files of release 1.2.0 and earlier have all entries, and bring each page again.
+    try (LogFile file = storage.open(path, true)) {
+      // Each load of an index of release 1.2.0 or earlier builds the same pages again.
       if (!page.equals(readPage(file, position))) {
         file.write(page, position);
       }
     } catch (IOException e) {
-      LOG.debug("cannot write an index page path={}/{}", storage.describe(), name, e);
+      LOG.debug("cannot write an index page path={}/{}", storage.describe(), path, e);
     }
   }
 
@@ -106,7 +111,8 @@ final class IndexPages {
 
   /** The entries between two heads; none if the page is missing, damaged or out of date. */
   SparseIndex read(Entry head, Entry nextHead) {
-    Page known = lastRead.get();
+    WeakReference<Page> last = lastRead.get(regionOf(head) % 2);
+    Page known = last == null ? null : last.get();
     if (known != null && known.head.equals(head) && known.nextHead.equals(nextHead)) {
       return known.entries;
     }
@@ -120,7 +126,7 @@ final class IndexPages {
             }
           }
         });
-    lastRead = new WeakReference<>(new Page(head, nextHead, entries));
+    lastRead.set(regionOf(head) % 2, new WeakReference<>(new Page(head, nextHead, entries)));
     return entries;
   }
 
@@ -141,9 +147,8 @@ final class IndexPages {
 
   /** Renames the file, if there is one. */
   void moveTo(String target) throws IOException {
-    String name = path;
-    if (name != null && storage.exists(name)) {
-      storage.rename(name, target);
+    if (storage.exists(path)) {
+      storage.rename(path, target);
     } else {
       storage.delete(target);
     }
@@ -155,14 +160,11 @@ final class IndexPages {
   }
 
   private void withFile(FileUse use) {
-    String name = path;
-    if (name == null) {
-      return;
-    }
-    try (LogFile file = storage.open(name, false)) {
+
+    try (LogFile file = storage.open(path, false)) {
       use.run(file);
     } catch (IOException e) { // most often, the segment has no pages
-      LOG.trace("cannot use the index pages path={}/{}", storage.describe(), name, e);
+      LOG.trace("cannot use the index pages path={}/{}", storage.describe(), path, e);
     }
   }
 

@@ -131,7 +131,10 @@ public final class Segment {
     segment.liveIndex =
         new SegmentIndex(
             baseOffset,
-            new IndexPages(storage, segment.path(SegmentFiles.INDEX_PAGES + SegmentFiles.CLEANED)));
+            new IndexPages(
+                storage,
+                segment.path(SegmentFiles.INDEX_PAGES + SegmentFiles.CLEANED),
+                () -> true));
 
     segment.file =
         new WriteBehindFile(
@@ -239,7 +242,8 @@ public final class Segment {
   private SegmentIndex load() throws IOException {
     IndexFiles.Stored stored;
     try {
-      IndexPages pages = deleted ? new IndexPages(storage, null) : indexFiles().pages();
+      // The name may soon belong to another segment.
+      IndexPages pages = indexFiles().pages(() -> !deleted && pinnedIndex == null);
       stored = SegmentLoader.readOrRebuild(indexFiles(), pages, nextOffset, file(), endPosition());
     } catch (IOException e) {
       SegmentIndex pinned = pinnedIndex;
@@ -704,7 +708,8 @@ public final class Segment {
   }
 
   /**
-   * A checkpoint at the end of this active segment; null if something about it is unknown.
+   * A checkpoint at the end of this active segment; null if its index or its aborted transactions
+   * are not in memory.
    *
    * @param leaderEpoch of the last batch; -1 if that batch is before the log start
    */
@@ -727,8 +732,8 @@ public final class Segment {
   }
 
   @Internal
-  public long bytesAfterCheckpoint() {
-    return endPosition() - checkpointedPosition;
+  public long checkpointedPosition() {
+    return checkpointedPosition;
   }
 
   /** The batches before an offset, without the one that holds it. */
@@ -774,7 +779,7 @@ public final class Segment {
    */
   public Segment truncatedTo(long offset) throws IOException {
     Rest rest = before(offset);
-    SegmentIndex index = index().truncatedTo((int) rest.size(), file());
+    SegmentIndex index = index().truncatedTo((int) rest.size(), file(), indexFiles().pages());
     AbortedIndex before = aborted.read();
     END.setRelease(this, rest.size());
     file().truncate(rest.size());

@@ -107,7 +107,7 @@ public final class SegmentCheckpoint {
   }
 
   /**
-   * Replaces the file of a log. Blocking.
+   * Replaces the file of a log; durable after the sync of the directory. Blocking.
    *
    * @return the size of the file
    */
@@ -128,7 +128,8 @@ public final class SegmentCheckpoint {
     }
     out.putInt(transactions.length).put(transactions).putInt(producers.length).put(producers);
     new IndexFiles(storage, directory, baseOffset).pages().force();
-    AtomicFile.write(storage, directory, FILE, IndexFiles.withChecksum(out));
+    AtomicFile.writeUnsynced(
+        storage, AtomicFile.join(directory, FILE), IndexFiles.withChecksum(out));
     return out.capacity();
   }
 

@@ -104,10 +104,10 @@ final class SegmentIndex {
   }
 
   /** A copy without the entries at or beyond a position. Writes no page. Any thread. */
-  SegmentIndex truncatedTo(int position, LogFile records) {
+  SegmentIndex truncatedTo(int position, LogFile records, IndexPages newPages) {
     SparseIndex entries = outline;
     int last = entries.floor(Key.POSITION, position - 1);
-    SegmentIndex copy = new SegmentIndex(baseOffset, pages);
+    SegmentIndex copy = new SegmentIndex(baseOffset, newPages);
     for (int i = 0; i <= last; i++) {
       copy.add(entries.get(i));
     }

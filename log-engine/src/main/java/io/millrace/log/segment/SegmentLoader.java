@@ -70,14 +70,15 @@ public final class SegmentLoader {
   public static void checkEnd(
       LogStorage storage, String directory, long baseOffset, long nextOffset) throws IOException {
     String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.LOG));
-    int last = new IndexFiles(storage, directory, baseOffset).lastPosition();
+    IndexFiles files = new IndexFiles(storage, directory, baseOffset);
+    int last = files.lastPosition();
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
       long end = size == 0 ? baseOffset : endOfBatches(file, last, size);
       if (end == nextOffset) {
         return;
       }
-      Walk walk = new Walk(baseOffset, REBUILD_INTERVAL, new IndexPages(storage, null));
+      Walk walk = new Walk(baseOffset, REBUILD_INTERVAL, files.pages(() -> false));
       String problem = walk.runFlushed(new BatchScanner(file, 0, size), Long.MAX_VALUE);
       if (walk.end == size && walk.nextOffset == nextOffset) {
         return; // only the index is damaged
@@ -231,7 +232,7 @@ public final class SegmentLoader {
         problem = walk.run(new BatchScanner(file, walk.end, size), recoveryPoint, visitor);
       } catch (IOException e) {
         if (walk.nextOffset >= recoveryPoint) {
-          throw e; // not to be cut off as torn: it may have been flushed after the checkpoint
+          throw e; // not to be cut off as torn: it may have been flushed beyond the recovery point
         }
         problem = unreadable(e);
       }

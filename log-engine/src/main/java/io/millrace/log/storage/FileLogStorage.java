@@ -5,6 +5,7 @@ import io.millrace.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -24,8 +25,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +53,7 @@ public final class FileLogStorage implements LogStorage {
   private final Path root;
 
   private final FlushTimer timer;
-  private final Set<FileChannel> opened = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Queue<WeakReference<FileChannel>> opened = new ConcurrentLinkedQueue<>();
   private final FileCache cache;
 
   private FileLogStorage(Path root, FlushTimer timer, int maxCachedFiles) throws IOException {
@@ -110,17 +112,26 @@ public final class FileLogStorage implements LogStorage {
     }
   }
 
-  private synchronized FileChannel remember(FileChannel channel) {
-    opened.add(channel);
+  /** Takes no lock, because reads open index pages. */
+  private FileChannel remember(FileChannel channel) {
+    opened.removeIf(
+        known -> {
+          FileChannel other = known.get();
+          return other == null || !other.isOpen();
+        });
+    opened.add(new WeakReference<>(channel));
     return channel;
   }
 
   /** Closes what abandoned logs have left open, as the end of the process would. Writes nothing. */
   public synchronized void closeFiles() {
     cache.close();
-    for (FileChannel channel : opened) {
+    for (WeakReference<FileChannel> known : opened) {
+      FileChannel channel = known.get();
       try {
-        channel.close();
+        if (channel != null) {
+          channel.close();
+        }
       } catch (IOException e) {
         LOG.debug("cannot close a file in {}", root, e);
       }

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.SparseIndex.Entry;
@@ -74,7 +75,7 @@ final class SegmentIndexTest {
         SegmentFiles.name(0, SegmentFiles.TIME_INDEX),
         IndexFiles.encodeTimes(all, 1_000_000, 10_000));
 
-    SegmentIndex index = files.read(files.pages()).index();
+    SegmentIndex index = requireNonNull(files.read(files.pages())).index();
 
     assertThat(index.outline().size()).isLessThan(300);
     for (int offset = 1; offset < all.size(); offset += 83) {
