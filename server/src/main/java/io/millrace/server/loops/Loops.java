@@ -7,6 +7,7 @@ import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.log.LogDirectory;
+import io.millrace.memory.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ public final class Loops {
    * for every replica. Queues take memory only for the tasks that they hold.
    */
   private static final int TASKS_FOR_ALL_REPLICAS =
-      (int) Math.min(1 << 24, Runtime.getRuntime().maxMemory() / (8 << 10));
+      (int) Math.min(1 << 24, MemoryShare.heapBytes() / (8 << 10));
 
   /** Roles, produce requests and the progress of followers may all arrive at once. */
   private static final int QUEUE_CAPACITY = Math.max(128 * 1024, 4 * TASKS_FOR_ALL_REPLICAS);

@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
 import io.millrace.protocol.message.RequestMessage;
@@ -17,7 +18,7 @@ import io.millrace.server.network.ResponseSequencer.Slot;
 @ConfinedTo("the connection's event loop")
 final class PendingAppends {
   /** At most a quarter of what the queue of an append loop holds. */
-  static final long MAX_PARTITIONS = Runtime.getRuntime().maxMemory() / (8 << 10);
+  static final long MAX_PARTITIONS = MemoryShare.heapBytes() / (8 << 10);
 
   /** Room for about 50 batches. */
   private static final int SMALL_REQUEST_BYTES = 4 << 10;

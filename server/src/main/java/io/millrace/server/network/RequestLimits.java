@@ -1,5 +1,6 @@
 package io.millrace.server.network;
 
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.MalformedMessageException;
@@ -14,7 +15,7 @@ public final class RequestLimits {
    * than its request. Each needs up to 300 bytes of heap.
    */
   public static final int MAX_ELEMENTS =
-      (int) Math.min(FrameLimits.DEFAULT.maxElements(), Runtime.getRuntime().maxMemory() / 1024);
+      (int) Math.min(FrameLimits.DEFAULT.maxElements(), MemoryShare.heapBytes() / 1024);
 
   private static final String REMEDY = "; ask for fewer at once, or raise MILLRACE_HEAP";
 

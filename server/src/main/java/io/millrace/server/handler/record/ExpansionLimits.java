@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +17,7 @@ final class ExpansionLimits {
 
   /** The limits of a broker. */
   ExpansionLimits() {
-    this(2L * Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, Runtime.getRuntime().maxMemory() / 8);
+    this(2L * Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, MemoryShare.RECOMPRESSED_BATCHES.bytes());
   }
 
   /**
