@@ -22,7 +22,10 @@ public record BacklogFindings(int nodeId, Supplier<GroupLags.Lags> lags, long ma
     GroupLags.Lags measured = lags.get();
     measured.backlogs().forEach(backlog -> judge(backlog, out));
     measured.ahead().forEach(offset -> out.accept(finding(offset)));
-    if (!measured.complete() || measured.dropped() > 0) {
+    // If an idle backlog was kept, then all dropped ones are idle too.
+    boolean mayMissLag =
+        measured.dropped() > 0 && measured.backlogs().stream().noneMatch(Backlog::isIdle);
+    if (!measured.complete() || mayMissLag) {
       String reason = measured.complete() ? ", because they exceed http.metrics.max.series" : "";
       out.accept(
           Check.INCOMPLETE.found(

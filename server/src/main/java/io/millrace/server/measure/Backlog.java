@@ -1,5 +1,6 @@
 package io.millrace.server.measure;
 
+import io.millrace.api.Internal;
 import io.millrace.server.metrics.Metric;
 
 /**
@@ -19,6 +20,12 @@ public record Backlog(
     boolean stalled) {
 
   public static final long UNKNOWN = -1;
+
+  /** Whether the group has nothing to do in the topic. */
+  @Internal
+  public boolean isIdle() {
+    return records == 0 && !stalled;
+  }
 
   /** Adds another partition. */
   Backlog plus(Backlog other) {

@@ -21,6 +21,7 @@ import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.metrics.Metric.Sample;
 import io.millrace.server.peer.BrokerDialer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class GroupLags {
   private static final short OFFSET_FETCH_VERSION = 8;
 
   /**
+   * @param backlogs the worst first, so that every later limit also keeps those
    * @param records the sum of all lags, also of those that were dropped
    * @param dropped the number of backlogs over the limit
    * @param ahead at most as many as the limit of backlogs
@@ -114,7 +116,8 @@ public final class GroupLags {
   private final class Round {
     private final long deadlineNanos;
     private final int maxBacklogs;
-    private final List<Backlog> backlogs = new ArrayList<>();
+    private final WorstBacklogs backlogs;
+    private final Set<String> withMembers = new HashSet<>();
     private final List<OffsetAhead> ahead = new ArrayList<>();
     private final UnreadRecords unread = new UnreadRecords(brokers, clock);
 
@@ -123,12 +126,12 @@ public final class GroupLags {
 
     private long records;
     private long queueDepth;
-    private int dropped;
     private boolean complete = true;
 
     Round(long deadlineNanos, int maxBacklogs) {
       this.deadlineNanos = deadlineNanos;
       this.maxBacklogs = maxBacklogs;
+      this.backlogs = new WorstBacklogs(maxBacklogs);
     }
 
     Lags run() {
@@ -140,10 +143,17 @@ public final class GroupLags {
         for (ListedGroup group : listed.groups()) {
           (group.groupType().equalsIgnoreCase(GroupType.SHARE.wireName()) ? shares : consumers)
               .add(group.groupId());
+          if (!group.groupState().equals("Empty")) {
+            withMembers.add(group.groupId());
+          }
           if (!group.protocolType().isEmpty()) {
             subscribers.add(group.groupId());
           }
         }
+        // A round that runs out of time should miss abandoned groups rather than running ones.
+        Comparator<String> runningFirst = Comparator.comparing(id -> !withMembers.contains(id));
+        consumers.sort(runningFirst);
+        shares.sort(runningFirst);
         for (int i = 0; i < consumers.size(); i += GROUPS_AT_ONCE) {
           measureConsumers(consumers.subList(i, Math.min(consumers.size(), i + GROUPS_AT_ONCE)));
         }
@@ -153,7 +163,8 @@ public final class GroupLags {
         LOG.debug("cannot measure the lag of all groups", e);
         complete = false;
       }
-      return new Lags(backlogs, records, queueDepth, dropped, complete, ahead);
+      return new Lags(
+          backlogs.worstFirst(), records, queueDepth, backlogs.dropped(), complete, ahead);
     }
 
     private void measureConsumers(List<String> ids) {
@@ -261,11 +272,7 @@ public final class GroupLags {
       } else {
         records += backlog.records();
       }
-      if (backlogs.size() < maxBacklogs) {
-        backlogs.add(backlog);
-      } else {
-        dropped++;
-      }
+      backlogs.add(backlog, withMembers.contains(backlog.group()));
     }
 
     private <T> T await(CompletableFuture<T> answer) {

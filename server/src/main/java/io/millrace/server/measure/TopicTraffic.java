@@ -11,6 +11,9 @@ import io.millrace.server.handler.QueueView;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.metrics.Traffic;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -122,18 +125,27 @@ final class TopicTraffic implements ServerMetrics.Source {
     return byTopic.computeIfAbsent(topic.id(), first -> new Traffic());
   }
 
+  /** The busiest topics come first, because a scrape drops the series beyond its limit. */
   @Override
   public void collect(Consumer<Metric.Sample> out) {
+    record Totals(String topic, long produced, long records, long consumed) {}
+    List<Totals> all = new ArrayList<>();
     for (TopicImage topic : image.get().topics().byName()) {
       Traffic traffic = byTopic.get(topic.id());
       if (traffic != null) {
-        out.accept(
-            Metric.TOPIC_PRODUCED_BYTES.with(topic.name()).at(traffic.producedBytes().sum()));
-        out.accept(
-            Metric.TOPIC_PRODUCED_RECORDS.with(topic.name()).at(traffic.producedRecords().sum()));
-        out.accept(
-            Metric.TOPIC_CONSUMED_BYTES.with(topic.name()).at(traffic.consumedBytes().sum()));
+        all.add(
+            new Totals(
+                topic.name(),
+                traffic.producedBytes().sum(),
+                traffic.producedRecords().sum(),
+                traffic.consumedBytes().sum()));
       }
+    }
+    all.sort(Comparator.comparingLong(one -> -(one.produced + one.consumed)));
+    for (Totals one : all) {
+      out.accept(Metric.TOPIC_PRODUCED_BYTES.with(one.topic).at(one.produced));
+      out.accept(Metric.TOPIC_PRODUCED_RECORDS.with(one.topic).at(one.records));
+      out.accept(Metric.TOPIC_CONSUMED_BYTES.with(one.topic).at(one.consumed));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
 import io.millrace.server.metrics.Metric;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -43,7 +44,9 @@ final class HealthMetrics {
         .filter(one -> !one.subject().group().isEmpty())
         .collect(
             Collectors.groupingBy(
-                HealthMetrics::seriesOfGroup, Collectors.summingInt(Finding::count)))
+                HealthMetrics::seriesOfGroup,
+                LinkedHashMap::new, // keeps the worst first
+                Collectors.summingInt(Finding::count)))
         .forEach((series, count) -> out.add(series.at(count)));
   }
 

@@ -12,6 +12,7 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.health.HealthMonitor;
+import io.millrace.server.measure.Backlog;
 import io.millrace.server.measure.GroupLags;
 import io.millrace.server.metrics.Metric;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -75,7 +76,7 @@ public record Scrapes(
     addDisks(out);
     addQuorum(out, quorum.join().orElse(null));
     addCluster(out, node.image());
-    lags.ifPresent(measured -> addAges(out, measured));
+    lags.ifPresent(measured -> addAgesAndIdleGroups(out, measured));
     addIdleTopics(out, node.image());
 
     List<MetricSnapshot> all = new ArrayList<>(out.finish());
@@ -86,14 +87,26 @@ public record Scrapes(
   }
 
   private static void addLags(Exposition out, GroupLags.Lags lags) {
-    lags.samples().forEach(out::add);
+    for (Backlog backlog : lags.backlogs()) {
+      if (!backlog.isIdle()) {
+        out.add(backlog.sizeSample());
+        if (backlog.isQueue()) {
+          out.add(backlog.ageSample());
+        }
+      }
+    }
     out.countDropped(lags.dropped());
     out.add(Metric.GROUP_LAG_COMPLETE.at(lags.complete() ? 1 : 0));
   }
 
   /** They come last, because no alert needs them. */
-  private static void addAges(Exposition out, GroupLags.Lags lags) {
-    lags.backlogs().stream().filter(one -> !one.isQueue()).forEach(one -> out.add(one.ageSample()));
+  private static void addAgesAndIdleGroups(Exposition out, GroupLags.Lags lags) {
+    lags.backlogs().stream()
+        .filter(one -> !one.isIdle() && !one.isQueue())
+        .forEach(one -> out.add(one.ageSample()));
+    List<Backlog> idle = lags.backlogs().stream().filter(Backlog::isIdle).toList();
+    idle.forEach(one -> out.add(one.sizeSample()));
+    idle.forEach(one -> out.add(one.ageSample()));
   }
 
   private void addDisks(Exposition out) {
