@@ -6,10 +6,12 @@ import io.millrace.server.coordinator.group.assignor.GroupSpec.Member;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Topic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -37,167 +39,217 @@ final class UniformAssignor implements Assignor {
     return new Balance(group).run();
   }
 
+  /** A member and the partitions that it has so far. */
+  private static final class Owner {
+    static final Comparator<Owner> EMPTIEST_FIRST =
+        Comparator.comparingInt(Owner::load).thenComparingInt(owner -> owner.order);
+    static final Comparator<Owner> FULLEST_FIRST =
+        Comparator.comparingInt(Owner::load).reversed().thenComparingInt(owner -> owner.order);
+
+    final int order;
+    final Peers peers;
+    final NavigableSet<Partition> partitions = new TreeSet<>();
+
+    /** Where the search for a partition that is better placed in another rack continues. */
+    final Map<TopicInRack, Integer> searchedUpTo = new HashMap<>();
+
+    Owner(int order, Peers peers) {
+      this.order = order;
+      this.peers = peers;
+    }
+
+    int load() {
+      return partitions.size();
+    }
+
+    /** A partition of the next topic that the member has, or null. */
+    @Nullable Partition after(Uuid topic) {
+      return partitions.higher(endOf(topic));
+    }
+  }
+
+  /** Members with the same topics and rack. Only the emptiest one competes for a partition. */
+  private static final class Peers {
+    final @Nullable String rack;
+    final NavigableSet<Owner> byLoad = new TreeSet<>(Owner.EMPTIEST_FIRST);
+
+    Peers(@Nullable String rack) {
+      this.rack = rack;
+    }
+  }
+
+  private record Interest(Set<Uuid> topics, @Nullable String rack) {}
+
+  private record TopicInRack(Uuid topic, String rack) {}
+
+  /** A member in a chain, and the topic of which it takes a partition from the one before. */
+  private record Step(Owner member, Uuid topic, @Nullable Step before) {}
+
+  private static Partition endOf(Uuid topic) {
+    return new Partition(topic, Integer.MAX_VALUE);
+  }
+
   /** The state of one computation. */
   private static final class Balance {
     private final GroupSpec group;
-    private final Map<Uuid, List<String>> subscribers = new HashMap<>();
-    private final Map<String, SortedSet<Partition>> assigned = new TreeMap<>();
+    private final Map<Interest, Peers> peers = new HashMap<>();
+    private final Map<Uuid, List<Peers>> subscribers = new HashMap<>();
+
+    /** The members that may still be part of a chain. */
+    private final NavigableSet<Owner> unsettled = new TreeSet<>(Owner.FULLEST_FIRST);
 
     Balance(GroupSpec group) {
       this.group = group;
-      group
-          .members()
-          .forEach(
-              (id, member) -> {
-                assigned.put(id, new TreeSet<>());
-                for (Uuid topic : member.subscribed()) {
-                  subscribers.computeIfAbsent(topic, key -> new ArrayList<>()).add(id);
-                }
-              });
     }
 
     Map<String, SortedSet<Partition>> run() {
-      TreeSet<Partition> free = new TreeSet<>();
-      group
-          .topics()
-          .forEach(
-              (topic, spec) -> {
-                if (subscribers.containsKey(topic)) {
-                  for (int i = 0; i < spec.partitions(); i++) {
-                    free.add(new Partition(topic, i));
-                  }
-                }
-              });
-      group
-          .members()
-          .forEach(
-              (id, member) -> {
-                for (Partition partition : new TreeSet<>(member.owned())) {
-                  if (member.subscribed().contains(partition.topic()) && free.remove(partition)) {
-                    assigned(id).add(partition);
-                  }
-                }
-              });
-      free.forEach(partition -> assigned(leastLoaded(partition)).add(partition));
-      while (evenOut()) {
-        // each round improves the balance, so the loop terminates
+      Map<String, SortedSet<Partition>> assigned = new TreeMap<>();
+      Set<Partition> kept = new HashSet<>();
+      group.members().forEach((id, member) -> assigned.put(id, add(member, kept).partitions));
+      group.topics().forEach((topic, spec) -> assignFree(topic, spec.partitions(), kept));
+      while (!unsettled.isEmpty() && unsettled.first().load() - unsettled.last().load() >= 2) {
+        relieve(unsettled.first()); // improves the balance, or settles the member
       }
       return assigned;
     }
 
-    private SortedSet<Partition> assigned(String memberId) {
-      SortedSet<Partition> partitions = assigned.get(memberId);
-      if (partitions == null) {
-        throw new BrokenInvariantException("member " + memberId + " is not in the group");
-      }
-      return partitions;
-    }
-
-    private int load(String memberId) {
-      return assigned(memberId).size();
-    }
-
-    private String leastLoaded(Partition partition) {
-      String best = null;
-      for (String candidate : subscribers.getOrDefault(partition.topic(), List.of())) {
-        if (best == null
-            || load(candidate) < load(best)
-            || (load(candidate) == load(best)
-                && isNear(partition, candidate)
-                && !isNear(partition, best))) {
-          best = candidate;
+    /** Adds a member with those of its partitions that it may keep. */
+    private Owner add(Member member, Set<Partition> kept) {
+      Owner owner =
+          new Owner(
+              unsettled.size(),
+              peers.computeIfAbsent(
+                  new Interest(member.subscribed(), member.rack()), this::subscribe));
+      for (Partition partition : member.owned()) {
+        Topic topic = group.topics().get(partition.topic());
+        boolean exists =
+            topic != null && partition.index() >= 0 && partition.index() < topic.partitions();
+        if (exists && member.subscribed().contains(partition.topic()) && kept.add(partition)) {
+          owner.partitions.add(partition);
         }
       }
-      if (best == null) {
-        throw new BrokenInvariantException("no member subscribes to " + partition);
-      }
-      return best;
+      rank(owner);
+      return owner;
     }
 
-    private boolean isNear(Partition partition, String memberId) {
+    private Peers subscribe(Interest interest) {
+      Peers added = new Peers(interest.rack);
+      for (Uuid topic : interest.topics) {
+        subscribers.computeIfAbsent(topic, key -> new ArrayList<>()).add(added);
+      }
+      return added;
+    }
+
+    private void assignFree(Uuid topic, int partitions, Set<Partition> kept) {
+      if (!subscribers.containsKey(topic)) {
+        return;
+      }
+      for (int i = 0; i < partitions; i++) {
+        Partition partition = new Partition(topic, i);
+        if (!kept.contains(partition)) {
+          Comparator<Owner> preference =
+              Comparator.comparingInt(Owner::load)
+                  .thenComparing(owner -> !isNear(partition, owner))
+                  .thenComparingInt(owner -> owner.order);
+          give(bestSubscriber(topic, preference), partition);
+        }
+      }
+    }
+
+    private Owner bestSubscriber(Uuid topic, Comparator<Owner> preference) {
+      return subscribers.getOrDefault(topic, List.of()).stream()
+          .map(alike -> alike.byLoad.first())
+          .min(preference)
+          .orElseThrow(() -> new BrokenInvariantException("no member subscribes to " + topic));
+    }
+
+    private boolean isNear(Partition partition, Owner owner) {
       Topic topic = group.topics().get(partition.topic());
-      Member member = group.members().get(memberId);
-      return topic != null && member != null && topic.isNear(partition.index(), member.rack());
-    }
-
-    /** Moves partitions along one chain. */
-    private boolean evenOut() {
-      List<String> byLoad = new ArrayList<>(assigned.keySet());
-      byLoad.sort((a, b) -> Integer.compare(load(b), load(a)));
-      if (byLoad.isEmpty() || load(byLoad.get(0)) - load(byLoad.get(byLoad.size() - 1)) < 2) {
-        return false;
-      }
-      // What a search from a fuller member has reached in vain cannot help the next one either.
-      Set<String> reached = new HashSet<>();
-      Set<Uuid> searched = new HashSet<>();
-      for (String from : byLoad) {
-        if (reached.add(from) && moveFrom(from, reached, searched)) {
-          return true;
-        }
-      }
-      return false;
+      return topic != null && topic.isNear(partition.index(), owner.peers.rack);
     }
 
     /**
-     * Searches breadth first for a member that can take over partitions, starting with a full one.
+     * Searches breadth first for a chain from the fullest member, and moves partitions along it.
      */
-    private boolean moveFrom(String start, Set<String> reached, Set<Uuid> searched) {
-      List<Step> queue = new ArrayList<>(List.of(new Step(start, null, null)));
+    private void relieve(Owner fullest) {
+      List<Step> queue = new ArrayList<>(List.of(new Step(fullest, Uuid.ZERO, null)));
+      Set<Uuid> searched = new HashSet<>();
+      Set<Peers> reached = new HashSet<>();
       for (int i = 0; i < queue.size(); i++) {
         Step step = queue.get(i);
-        if (load(start) - load(step.member) >= 2) {
-          step.carryOut(this);
-          return true;
-        }
-        for (Partition sample : firstOfEachTopic(assigned(step.member))) {
-          if (!searched.add(sample.topic())) {
-            continue;
-          }
-          for (String taker : subscribers.getOrDefault(sample.topic(), List.of())) {
-            if (reached.add(taker)) {
-              queue.add(new Step(taker, choose(step.member, taker, sample.topic()), step));
+        List<Uuid> topics = new ArrayList<>();
+        Partition first = step.member.load() == 0 ? null : step.member.partitions.first();
+        for (Partition one = first; one != null; one = step.member.after(one.topic())) {
+          if (searched.add(one.topic())) {
+            Owner emptiest = bestSubscriber(one.topic(), Owner.EMPTIEST_FIRST);
+            if (fullest.load() - emptiest.load() >= 2) {
+              moveAlong(new Step(emptiest, one.topic(), step));
+              return;
             }
+            topics.add(one.topic());
           }
         }
+        topics.forEach(topic -> extend(step, topic, reached, queue));
       }
-      return false;
+      // What a search from the fullest member has reached in vain cannot help another one either.
+      queue.forEach(step -> unsettled.remove(step.member));
     }
 
-    private static List<Partition> firstOfEachTopic(SortedSet<Partition> partitions) {
-      List<Partition> firsts = new ArrayList<>();
-      for (SortedSet<Partition> rest = partitions; !rest.isEmpty(); ) {
-        firsts.add(rest.first());
-        rest = partitions.tailSet(new Partition(rest.first().topic(), Integer.MAX_VALUE));
+    private void extend(Step chain, Uuid topic, Set<Peers> reached, List<Step> queue) {
+      for (Peers alike : subscribers.getOrDefault(topic, List.of())) {
+        if (reached.add(alike)
+            && unsettled.contains(alike.byLoad.first())) { // peers settle together
+          alike.byLoad.forEach(taker -> queue.add(new Step(taker, topic, chain)));
+        }
       }
-      return firsts;
+    }
+
+    private void moveAlong(Step last) {
+      for (Step step = last; step.before != null; step = step.before) {
+        Owner from = step.before.member;
+        Partition moved = choose(from, step.member, step.topic);
+        unrank(from);
+        from.partitions.remove(moved);
+        rank(from);
+        give(step.member, moved);
+      }
     }
 
     /**
      * The partition to move: preferably one that is in the new owner's rack but not in the old
      * owner's.
      */
-    private Partition choose(String from, String to, Uuid topic) {
-      SortedSet<Partition> owned =
-          assigned(from).subSet(new Partition(topic, 0), new Partition(topic, Integer.MAX_VALUE));
-      Member taker = group.members().get(to);
-      if (taker != null && taker.rack() != null) {
-        for (Partition partition : owned) {
+    private Partition choose(Owner from, Owner to, Uuid topic) {
+      if (to.peers.rack != null) {
+        TopicInRack search = new TopicInRack(topic, to.peers.rack);
+        Partition start = new Partition(topic, from.searchedUpTo.getOrDefault(search, 0));
+        for (Partition partition : from.partitions.subSet(start, endOf(topic))) {
           if (isNear(partition, to) && !isNear(partition, from)) {
+            from.searchedUpTo.put(search, partition.index());
             return partition;
           }
         }
+        from.searchedUpTo.put(search, Integer.MAX_VALUE);
       }
-      return owned.last(); // so that the first ones stay
+      return from.partitions.headSet(endOf(topic)).last(); // so that the first ones stay
     }
-  }
 
-  /** A member found by the search, and the partition that it takes from the one before. */
-  private record Step(String member, @Nullable Partition takes, @Nullable Step before) {
-    void carryOut(Balance balance) {
-      for (Step step = this; step.before != null && step.takes != null; step = step.before) {
-        balance.assigned(step.before.member).remove(step.takes);
-        balance.assigned(step.member).add(step.takes);
-      }
+    private void give(Owner owner, Partition partition) {
+      unrank(owner);
+      owner.partitions.add(partition);
+      owner.searchedUpTo.clear();
+      rank(owner);
+    }
+
+    /** A member must be outside the sorted sets while its load changes. */
+    private void unrank(Owner owner) {
+      unsettled.remove(owner);
+      owner.peers.byLoad.remove(owner);
+    }
+
+    private void rank(Owner owner) {
+      unsettled.add(owner);
+      owner.peers.byLoad.add(owner);
     }
   }
 }

@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.BiPredicate;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -40,14 +43,18 @@ final class ShareAssignor {
     List<Integer> partitions = IntStream.range(0, partitionCount).boxed().toList();
     List<String> members = new ArrayList<>(before.keySet());
     Collections.rotate(members, rotation);
-    BiPredicate<String, Integer> had =
-        (member, partition) -> before.getOrDefault(member, Set.of()).contains(partition);
     if (members.size() < MIN_MEMBERS_PER_PARTITION * partitionCount) {
       return distribute(
-          partitions, Math.min(MIN_MEMBERS_PER_PARTITION, members.size()), members, had);
+          partitions, Math.min(MIN_MEMBERS_PER_PARTITION, members.size()), members, before);
     }
+    Map<Integer, Set<String>> readers = new HashMap<>();
+    before.forEach(
+        (member, had) ->
+            had.forEach(
+                partition ->
+                    readers.computeIfAbsent(partition, first -> new HashSet<>()).add(member)));
     Map<String, Set<Integer>> assigned = new HashMap<>();
-    distribute(members, 1, partitions, (partition, member) -> had.test(member, partition))
+    distribute(members, 1, partitions, readers)
         .forEach(
             (partition, sharing) ->
                 sharing.forEach(member -> assigned.put(member, Set.of(partition))));
@@ -56,37 +63,57 @@ final class ShareAssignor {
 
   /** Puts each item into {@code copies} bins. The sizes of the bins differ by one at most. */
   private static <B, I> Map<B, Set<I>> distribute(
-      List<I> items, int copies, List<B> bins, BiPredicate<B, I> had) {
+      List<I> items, int copies, List<B> bins, Map<B, Set<I>> before) {
     Map<B, Set<I>> contents = new LinkedHashMap<>();
-    bins.forEach(bin -> contents.put(bin, new LinkedHashSet<>()));
+    List<Bin<I>> all = new ArrayList<>();
+    Map<I, List<Bin<I>>> formerBins = new HashMap<>();
+    for (B name : bins) {
+      Bin<I> bin = new Bin<>(all.size(), new LinkedHashSet<>());
+      all.add(bin);
+      contents.put(name, bin.items);
+      for (I item : before.getOrDefault(name, Set.of())) {
+        formerBins.computeIfAbsent(item, first -> new ArrayList<>()).add(bin);
+      }
+    }
     List<I> unplaced = new ArrayList<>();
     for (I item : items) {
-      int missing = copies;
-      for (Map.Entry<B, Set<I>> bin : contents.entrySet()) {
-        if (missing > 0 && had.test(bin.getKey(), item)) {
-          bin.getValue().add(item);
-          missing--;
-        }
-      }
-      unplaced.addAll(Collections.nCopies(missing, item));
+      List<Bin<I>> former = formerBins.getOrDefault(item, List.of());
+      int kept = Math.min(copies, former.size());
+      former.subList(0, kept).forEach(bin -> bin.items.add(item));
+      unplaced.addAll(Collections.nCopies(copies - kept, item));
     }
-    Comparator<Set<I>> bySize = Comparator.comparingInt(Set::size);
+    SortedSet<Bin<I>> bySize =
+        new TreeSet<>(Comparator.<Bin<I>>comparingInt(Bin::size).thenComparingInt(Bin::order));
+    bySize.addAll(all);
     for (I item : unplaced) {
-      contents.values().stream()
-          .filter(bin -> !bin.contains(item))
-          .min(bySize)
-          .orElseThrow()
-          .add(item);
+      Bin<I> smallest =
+          bySize.stream().filter(bin -> !bin.items.contains(item)).findFirst().orElseThrow();
+      smallest.change(bySize, own -> own.add(item));
     }
-    while (true) {
-      Set<I> largest = Collections.max(contents.values(), bySize);
-      Set<I> smallest = Collections.min(contents.values(), bySize);
-      if (largest.size() - smallest.size() <= 1) {
-        return contents;
-      }
-      I moved = largest.stream().filter(item -> !smallest.contains(item)).findFirst().orElseThrow();
-      largest.remove(moved);
-      smallest.add(moved);
+    while (bySize.last().size() - bySize.first().size() > 1) {
+      Bin<I> largest = bySize.last();
+      Bin<I> smallest = bySize.first();
+      I moved =
+          largest.items.stream()
+              .filter(item -> !smallest.items.contains(item))
+              .findFirst()
+              .orElseThrow();
+      largest.change(bySize, own -> own.remove(moved));
+      smallest.change(bySize, own -> own.add(moved));
+    }
+    return contents;
+  }
+
+  private record Bin<I>(int order, Set<I> items) {
+    int size() {
+      return items.size();
+    }
+
+    /** A bin must be outside the sorted set while its size changes. */
+    void change(SortedSet<Bin<I>> bySize, Consumer<Set<I>> change) {
+      bySize.remove(this);
+      change.accept(items);
+      bySize.add(this);
     }
   }
 }

@@ -184,6 +184,49 @@ class AssignorTest {
   }
 
   @Test
+  @Timeout(
+      value = 60,
+      threadMode =
+          Timeout.ThreadMode
+              .SEPARATE_THREAD) // sorting all members for each move takes many minutes
+  void manyMembersThatJoinTogether_shareThePartitionsOfTheFirst() {
+    Uuid topic = new Uuid(1, 1);
+    SortedMap<Uuid, Topic> topics = new TreeMap<>(Map.of(topic, new Topic(10_000, List.of())));
+    SortedMap<String, Member> members = new TreeMap<>();
+    Set<Partition> all = new HashSet<>();
+    for (int i = 0; i < 10_000; i++) {
+      all.add(new Partition(topic, i));
+      members.put("m" + i, new Member(null, "rack-" + i % 3, Set.of(topic), Set.of()));
+    }
+    members.put("m0", new Member(null, null, Set.of(topic), all));
+
+    var assigned = new UniformAssignor().assign(new GroupSpec(members, topics));
+
+    assertThat(assigned.values()).allMatch(partitions -> partitions.size() == 1);
+  }
+
+  @Test
+  void uniform_movesPartitionsThroughAMemberThatReadsBothTopics() {
+    Uuid one = new Uuid(1, 1);
+    Uuid two = new Uuid(2, 2);
+    var topics = Map.of(one, new Topic(2, List.of()), two, new Topic(1, List.of()));
+    var members =
+        Map.of(
+            "a",
+            new Member(
+                null, null, Set.of(one), Set.of(new Partition(one, 0), new Partition(one, 1))),
+            "b",
+            new Member(null, null, Set.of(one, two), Set.of(new Partition(two, 0))),
+            "c",
+            new Member(null, null, Set.of(two), Set.of()));
+
+    var assigned =
+        new UniformAssignor().assign(new GroupSpec(new TreeMap<>(members), new TreeMap<>(topics)));
+
+    assertThat(assigned.values()).allMatch(partitions -> partitions.size() == 1);
+  }
+
+  @Test
   void largeGroup_isAssignedFast() {
     SortedMap<String, Member> members = new TreeMap<>();
     SortedMap<Uuid, Topic> topics = new TreeMap<>();
