@@ -28,6 +28,7 @@ import io.millrace.server.coordinator.group.offsets.OffsetRetention.Retained;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -207,11 +209,12 @@ public final class GroupAdministration {
     List<Expiring> due = new ArrayList<>();
     for (Group group : groups.all()) {
       offsets.restoreUndeleted(turn, group.id());
+      Predicate<String> inUse = OffsetRetention.topicsInUse(group, turn.image());
       offsets
           .of(group.id())
           .forEach(
               (key, offset) -> {
-                if (isDue(turn, group, key, offset)) {
+                if (!inUse.test(key.topic()) && isOld(turn, group, key, offset)) {
                   TopicImage topic = topicOf(turn.image(), key, offset);
                   due.add(
                       new Expiring(
@@ -237,13 +240,19 @@ public final class GroupAdministration {
     Map<Expiring, CommittedOffset> over = new LinkedHashMap<>();
     Set<String> unread = new HashSet<>();
     Set<Group> asked = new LinkedHashSet<>();
+    Map<String, Predicate<String>> inUse = new HashMap<>();
     // Abandoned groups must not keep new ones out for longer than their retention.
     // Other kinds of state, or the groups of a larger user, are no reason to delete offsets.
     boolean isShort = groups.heap().used() >= groups.heap().limit() / 5 * 4;
     for (Expiring candidate : due) {
       Group group = groups.get(candidate.group());
       CommittedOffset offset = offsets.of(candidate.group()).get(key(candidate));
-      if (group == null || offset == null || !isDue(turn, group, key(candidate), offset)) {
+      if (group == null || offset == null || !isOld(turn, group, key(candidate), offset)) {
+        continue;
+      }
+      if (inUse
+          .computeIfAbsent(group.id(), id -> OffsetRetention.topicsInUse(group, turn.image()))
+          .test(candidate.topic())) {
         continue;
       }
       over.put(candidate, offset);
@@ -282,7 +291,7 @@ public final class GroupAdministration {
             .anyMatch(
                 entry ->
                     topicOf(turn.image(), entry.getKey(), entry.getValue()) != null
-                        && !isDue(turn, group, entry.getKey(), entry.getValue()));
+                        && !isOld(turn, group, entry.getKey(), entry.getValue()));
   }
 
   private static Key key(Expiring candidate) {
@@ -294,17 +303,12 @@ public final class GroupAdministration {
     return topicOf(turn.image(), key(candidate), offset) != null;
   }
 
-  private boolean isDue(
+  private boolean isOld(
       CoordinatorTurn<GroupRecord> turn, Group group, Key key, CommittedOffset offset) {
     return !offsets.isPending(group.id(), key)
         && !turn.image().topics().deleted().containsKey(offset.topicId())
-        && OffsetRetention.isDue(
-            group,
-            turn.image(),
-            key.topic(),
-            offset,
-            turn.earliestMillis(),
-            config.offsets().retentionMs());
+        && OffsetRetention.isOld(
+            group, turn.image(), offset, turn.earliestMillis(), config.offsets().retentionMs());
   }
 
   private static @Nullable TopicImage topicOf(

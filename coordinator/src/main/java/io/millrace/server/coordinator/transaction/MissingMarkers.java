@@ -49,7 +49,7 @@ final class MissingMarkers {
   }
 
   void sent(Collection<TopicPartition> partitions) {
-    unsent.removeAll(partitions);
+    partitions.forEach(unsent::remove); // removeAll would search the list for each element
   }
 
   void failed(TopicPartition partition, ErrorCode error) {

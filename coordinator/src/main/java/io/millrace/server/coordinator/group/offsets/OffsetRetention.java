@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.offsets;
 
+import io.millrace.api.Internal;
 import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
@@ -7,6 +8,7 @@ import io.millrace.metadata.image.Mirror;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +33,21 @@ public final class OffsetRetention {
       CommittedOffset offset,
       long wallMillis,
       long retentionMs) {
-    if (!group.isEmpty()) {
-      Set<String> subscribed = group.subscribedTopics(image);
-      if (subscribed == null || subscribed.contains(topic)) {
-        return false;
-      }
-    }
+    return !topicsInUse(group, image).test(topic)
+        && isOld(group, image, offset, wallMillis, retentionMs);
+  }
+
+  /** The topics that members may be reading. Finding them visits all members. */
+  @Internal
+  public static Predicate<String> topicsInUse(Group group, MetadataImage image) {
+    Set<String> subscribed = group.isEmpty() ? Set.of() : group.subscribedTopics(image);
+    return topic -> subscribed == null || subscribed.contains(topic);
+  }
+
+  /** Like {@link #isDue}, for a topic that is not in use. */
+  @Internal
+  public static boolean isOld(
+      Group group, MetadataImage image, CommittedOffset offset, long wallMillis, long retentionMs) {
     if (offset.expireTimestamp() >= 0) {
       return wallMillis >= offset.expireTimestamp();
     }
