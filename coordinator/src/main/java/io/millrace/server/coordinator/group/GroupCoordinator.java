@@ -49,6 +49,7 @@ import io.millrace.server.coordinator.CoordinatorOperation;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.CoordinatorStats;
 import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.RequestParts;
 import io.millrace.server.coordinator.group.GroupAdministration.Expiring;
 import io.millrace.server.coordinator.group.classic.ClassicResponses;
 import io.millrace.server.coordinator.group.consumer.ConsumerResponses;
@@ -398,19 +399,16 @@ public final class GroupCoordinator {
 
   public CompletableFuture<OffsetFetchResponse> fetchOffsets(
       short version, OffsetFetchRequest request) {
-    List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-    OffsetFetchForms.groups(version, request)
-        .forEach(
+    return RequestParts.run(
+            OffsetFetchForms.groups(version, request),
             group ->
-                answers.add(
-                    ask(
-                        group.groupId(),
-                        (shard, turn) ->
-                            shard.fetchOffsets(turn, group, version, request.requireStable()),
-                        error ->
-                            new OffsetFetchResponseGroup(
-                                group.groupId(), List.of(), retriedByAll(error).code()))));
-    return Futures.all(answers)
+                ask(
+                    group.groupId(),
+                    (shard, turn) ->
+                        shard.fetchOffsets(turn, group, version, request.requireStable()),
+                    error ->
+                        new OffsetFetchResponseGroup(
+                            group.groupId(), List.of(), retriedByAll(error).code())))
         .thenApply(groups -> OffsetFetchForms.answer(version, request, groups));
   }
 
@@ -521,7 +519,7 @@ public final class GroupCoordinator {
   }
 
   public CompletableFuture<DeleteGroupsResponse> deleteGroups(DeleteGroupsRequest request) {
-    return Futures.all(
+    return RequestParts.run(
             request.groupsNames(),
             group ->
                 ask(
@@ -638,7 +636,7 @@ public final class GroupCoordinator {
    */
   private <T> CompletableFuture<List<T>> lookAtEach(
       List<String> groups, GroupQuestion<T> question, BiFunction<String, ErrorCode, T> onError) {
-    return Futures.all(
+    return RequestParts.run(
         groups,
         group ->
             submit(

@@ -19,6 +19,7 @@ import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
 import io.millrace.server.coordinator.CoordinatorOperation;
 import io.millrace.server.coordinator.CoordinatorRuntime;
+import io.millrace.server.coordinator.RequestParts;
 import io.millrace.server.coordinator.transaction.TransactionShard.Addition;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -232,16 +233,13 @@ public final class TransactionCoordinator {
   /** Describes transactions without waiting for a commit, so that it works when commits fail. */
   public CompletableFuture<DescribeTransactionsResponse> describe(
       DescribeTransactionsRequest request) {
-    List<CompletableFuture<DescribeTransactionsResponse.TransactionState>> answers =
-        new ArrayList<>();
-    for (String id : request.transactionalIds().stream().distinct().toList()) {
-      answers.add(
-          submit(
-              id,
-              (shard, turn, answer) -> turn.answerAtOnce(answer, shard.describe(id)),
-              error -> TransactionShard.describeError(id, error)));
-    }
-    return all(answers)
+    return RequestParts.run(
+            request.transactionalIds().stream().distinct().toList(),
+            id ->
+                this.<DescribeTransactionsResponse.TransactionState>submit(
+                    id,
+                    (shard, turn, answer) -> turn.answerAtOnce(answer, shard.describe(id)),
+                    error -> TransactionShard.describeError(id, error)))
         .thenApply(
             states -> DescribeTransactionsResponse.builder().transactionStates(states).build());
   }

@@ -1,10 +1,10 @@
 package io.millrace.server.handler.group;
 
-import io.millrace.concurrent.Futures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.DeleteGroupsRequest;
 import io.millrace.protocol.message.DeleteGroupsResponse;
 import io.millrace.protocol.message.DeleteGroupsResponse.DeletableGroupResult;
+import io.millrace.server.coordinator.RequestParts;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.shareadmin.PartitionLeaders;
@@ -29,7 +29,7 @@ final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsRequest> {
         groups
             .deleteGroups(
                 new DeleteGroupsRequest(request.groupsNames().stream().distinct().toList()))
-            .thenCompose(response -> Futures.all(response.results(), this::orShareGroup))
+            .thenCompose(response -> RequestParts.run(response.results(), this::orShareGroup))
             .thenApply(results -> DeleteGroupsResponse.builder().results(results).build()));
   }
 

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
+import io.millrace.server.coordinator.RequestParts;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
@@ -41,7 +42,7 @@ record DescribeShareOffsetsHandler(
             .sum();
     boolean unreadToo = context.peer().software().expectsOffsetsOfUnreadQueues();
     int maxPeeked = MAX_PEEKED / Math.max(1, partitions);
-    return Futures.all(
+    return RequestParts.run(
             asked,
             group ->
                 group.atLeader() ? asLeader(group, maxPeeked) : asCoordinator(group, unreadToo))
