@@ -82,6 +82,7 @@ public final class TopicSettings implements PartitionConfigSource {
       Map<String, String> own, int defaultMinInSync, boolean uncleanLeaderElection) {}
 
   private static final int MAX_SHARED = 1_000;
+  private static final String GROUPS_TOPIC = "__consumer_offsets";
 
   private final List<ConfigResource> levelsOfDefaults;
   private final Supplier<MetadataImage> image;
@@ -214,6 +215,9 @@ public final class TopicSettings implements PartitionConfigSource {
       own.put(TopicConfigs.RETENTION_MS.name(), "-1");
       own.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
     }
+    if (topic.equals(GROUPS_TOPIC)) {
+      followHigherMessageLimit(own);
+    }
     int defaultMinInSync =
         TopicConfigs.defaultMinInSync(state == null ? 1 : replicationFactor(state));
     if (byInputs.size() >= MAX_SHARED) {
@@ -222,6 +226,19 @@ public final class TopicSettings implements PartitionConfigSource {
     return byInputs.computeIfAbsent(
         new Inputs(own, defaultMinInSync, now.allowsUncleanElection(topic)),
         inputs -> parse(inputs, nodeDefaults));
+  }
+
+  /**
+   * The topic of groups is created with a limit of its own, so that a low {@code message.max.bytes}
+   * cannot break groups. A higher one applies, because that is how Kafka's users allow large
+   * groups.
+   */
+  private void followHigherMessageLimit(Map<String, String> own) {
+    var limit = TopicConfigs.MAX_MESSAGE_BYTES;
+    if (new TopicValues(Map.of(), nodeDefaults).get(limit)
+        > new TopicValues(own, nodeDefaults).get(limit)) {
+      own.remove(limit.name());
+    }
   }
 
   private static Settings parse(Inputs inputs, Map<String, String> nodeDefaults) {

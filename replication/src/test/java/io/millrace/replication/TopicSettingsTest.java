@@ -46,6 +46,21 @@ final class TopicSettingsTest {
   }
 
   @Test
+  void topicOfGroups_followsTheNodesMessageLimitOnlyUpwards() {
+    for (String topic : List.of("__consumer_offsets", "a")) {
+      putTopic(topic, 1);
+      putConfig(ConfigResource.topic(topic), "max.message.bytes", "1048588");
+    }
+    putConfig(ConfigResource.BROKER_DEFAULT, "message.max.bytes", "1000");
+    assertThat(settings.logConfig("__consumer_offsets").maxBatchBytes()).isEqualTo(1_048_588);
+
+    putConfig(ConfigResource.BROKER_DEFAULT, "message.max.bytes", "10000000");
+
+    assertThat(settings.logConfig("__consumer_offsets").maxBatchBytes()).isEqualTo(10_000_000);
+    assertThat(settings.logConfig("a").maxBatchBytes()).isEqualTo(1_048_588);
+  }
+
+  @Test
   void changedConfigs_applyAtOnce_andOnlyWhereTheyAreSet() {
     putTopic("a", 1);
     putTopic("b", 1);

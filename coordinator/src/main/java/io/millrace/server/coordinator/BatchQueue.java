@@ -68,17 +68,22 @@ final class BatchQueue {
    */
   void add(List<StoredRecord> records, List<Delivery<?>> deliveries) {
     int most = maxBatchBytes.getAsInt();
-    int added = 0;
+    long added = 0;
     for (StoredRecord record : records) {
       int size = record.sizeInBytes();
       if (size > most) {
         throw new IllegalStateException(
-            "a record has " + size + " bytes, at most " + most + " fit");
+            "a record has "
+                + size
+                + " bytes, at most "
+                + most
+                + " fit; raise max.message.bytes of the topic");
       }
       added += size;
     }
     Batch batch = batches.peekLast();
-    if (batch == null || batch.bytes + added > most) {
+    // Turns share only a batch of the usual size, because a load reads whole batches.
+    if (batch == null || batch.bytes + added > Math.min(most, CoordinatorTurn.USUAL_BATCH_BYTES)) {
       batch = next();
     }
     for (StoredRecord record : records) {

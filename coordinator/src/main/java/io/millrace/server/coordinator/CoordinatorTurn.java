@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.coordinator.CoordinatorResult.Call;
 import io.millrace.server.coordinator.CoordinatorResult.Delivery;
@@ -16,7 +17,11 @@ import java.util.function.Consumer;
  * @param <R> the coordinator's records
  */
 public final class CoordinatorTurn<R> {
+  /** About what an internal topic takes by default. */
+  static final int USUAL_BATCH_BYTES = 1 << 20;
+
   private final int leaderEpoch;
+  private final int maxBatchBytes;
   private final long nowMillis;
   private final long wallMillis;
   private final long earliestMillis;
@@ -38,7 +43,7 @@ public final class CoordinatorTurn<R> {
       MetadataImage image,
       CoordinatorTimer timers,
       CoordinatorShard<R> shard) {
-    this(leaderEpoch, nowMillis, wallMillis, wallMillis, image, timers, shard);
+    this(leaderEpoch, nowMillis, wallMillis, wallMillis, USUAL_BATCH_BYTES, image, timers, shard);
   }
 
   CoordinatorTurn(
@@ -46,6 +51,7 @@ public final class CoordinatorTurn<R> {
       long nowMillis,
       long wallMillis,
       long earliestMillis,
+      int maxBatchBytes,
       MetadataImage image,
       CoordinatorTimer timers,
       CoordinatorShard<R> shard) {
@@ -53,6 +59,7 @@ public final class CoordinatorTurn<R> {
     this.nowMillis = nowMillis;
     this.wallMillis = wallMillis;
     this.earliestMillis = earliestMillis;
+    this.maxBatchBytes = maxBatchBytes;
     this.image = image;
     this.timers = timers;
     this.shard = shard;
@@ -85,6 +92,22 @@ public final class CoordinatorTurn<R> {
 
   public CoordinatorTimer timers() {
     return timers;
+  }
+
+  /** The size of the largest batch that the log takes now. */
+  @Internal
+  public int maxBatchBytes() {
+    return maxBatchBytes;
+  }
+
+  /**
+   * A limit on the content of one record, raised by as much as the log's limit has been raised.
+   *
+   * @param byDefault leaves room for the record's key and other fields in a batch of the usual size
+   */
+  @Internal
+  public int recordLimit(int byDefault) {
+    return byDefault + Math.max(0, maxBatchBytes - USUAL_BATCH_BYTES);
   }
 
   /** Appends a record, and replays it at once. */

@@ -185,6 +185,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
             nowMillis(),
             setup.clock().latestMillis(),
             setup.clock().earliestMillis(),
+            log.maxBatchBytes(),
             setup.image().get(),
             timers,
             shard);

@@ -350,7 +350,8 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
 
   public ConsumerGroupHeartbeatResponse consumerGroupHeartbeat(
       CoordinatorTurn<GroupRecord> turn, GroupClient client, ConsumerGroupHeartbeatRequest raw) {
-    ConsumerGroupHeartbeatResponse invalid = consumer.checkRequest(raw);
+    ConsumerGroupHeartbeatResponse invalid =
+        consumer.checkRequest(raw, turn.recordLimit(config.maxRecordBytes()));
     if (invalid != null) {
       return invalid;
     }
@@ -393,7 +394,8 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
 
   public StreamsHeartbeat streamsGroupHeartbeat(
       CoordinatorTurn<GroupRecord> turn, GroupClient client, StreamsGroupHeartbeatRequest request) {
-    StreamsHeartbeat invalid = streams.checkRequest(request);
+    StreamsHeartbeat invalid =
+        streams.checkRequest(request, turn.recordLimit(config.maxRecordBytes()));
     if (invalid != null) {
       return invalid;
     }

@@ -40,7 +40,7 @@ final class ShareRequests {
 
   ShareGroupHeartbeatResponse heartbeat(
       CoordinatorTurn<GroupRecord> turn, GroupClient client, ShareGroupHeartbeatRequest request) {
-    String problem = rules.problem(request);
+    String problem = rules.problem(request, rules.recordLimit(turn));
     if (problem != null) {
       return ShareResponses.failed(ErrorCode.INVALID_REQUEST, problem);
     }
@@ -91,7 +91,10 @@ final class ShareRequests {
     Refusal refusal =
         group.isClosed()
             ? ShareResponses.CLOSED
-            : group.checkRoomFor(topics.stream().map(TopicImage::name).toList(), turn.image());
+            : group.checkRoomFor(
+                topics.stream().map(TopicImage::name).toList(),
+                turn.image(),
+                rules.recordLimit(turn));
     if (refusal == null) {
       group.addTopics(turn, topics);
     }

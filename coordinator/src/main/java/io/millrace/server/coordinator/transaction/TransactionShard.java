@@ -420,14 +420,16 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
     if (!value.partitions().containsAll(request.partitions())) {
       TransactionValue next = value.adding(request.partitions(), turn.wallMillis());
       long bytes = bytesOf(next.partitions());
-      if (bytes > config.maxPartitionBytes()) {
-        LOG.info(
+      int limit = turn.recordLimit(config.maxPartitionBytes());
+      if (bytes > limit) {
+        LOG.warn(
             "transaction has too many partitions transactionalId={} partitions={} bytes={}"
-                + " limit={}",
+                + " limit={}; raise max.message.bytes of the topic {}",
             transaction.id(),
             next.partitions().size(),
             bytes,
-            config.maxPartitionBytes());
+            limit,
+            TransactionCoordinator.TOPIC);
         return request.all(ErrorCode.INVALID_REQUEST);
       }
       if (!table.admits(transaction, next)) {

@@ -143,6 +143,7 @@ class ConsumerGroupTest {
     for (int i = 0; i < 400; i++) {
       fixture.beat(first("m" + i).subscribedTopicNames(List.of("elsewhere")).build());
     }
+    fixture.loop.advanceMillis(1_000); // the last members wait for their assignment
     assertThat(fixture.beat("m399", 400, null).heartbeatIntervalMs()).isEqualTo(2_000);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.server.coordinator.Reachable;
 import org.junit.jupiter.api.Test;
 
 class TransactionBudgetTest {
@@ -73,5 +74,17 @@ class TransactionBudgetTest {
 
     assertThat(fixture.heap.isNearlyFull()).isFalse();
     assertThat(fixture.isKnown()).isTrue();
+  }
+
+  @Test
+  void expiredId_leavesNothingBehind() {
+    int before = Reachable.from(fixture.shard()).size();
+    Producer producer = fixture.start();
+    fixture.now(fixture.addAsLeader(producer, false, 0, 1));
+    fixture.now(fixture.end(5, producer, true));
+
+    fixture.loop.advanceMillis(TransactionConfig.DEFAULT.idExpirationMs() + 1);
+
+    assertThat(Reachable.from(fixture.shard())).hasSize(before);
   }
 }

@@ -117,6 +117,10 @@ final class TransactionFixture {
     return Objects.requireNonNull(Objects.requireNonNull(shard).value(ID));
   }
 
+  TransactionShard shard() {
+    return Objects.requireNonNull(shard);
+  }
+
   boolean isKnown() {
     return Objects.requireNonNull(shard).value(ID) != null;
   }

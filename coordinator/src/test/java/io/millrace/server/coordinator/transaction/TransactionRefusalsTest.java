@@ -128,5 +128,8 @@ class TransactionRefusalsTest {
         .containsOnly(ErrorCode.NONE);
     assertThat(fixture.now(fixture.addAsLeader(producer, false, 3)))
         .containsOnly(ErrorCode.INVALID_REQUEST);
+
+    fixture.log.maxBatchBytes(2 << 20);
+    assertThat(fixture.now(fixture.addAsLeader(producer, false, 3))).containsOnly(ErrorCode.NONE);
   }
 }

@@ -53,9 +53,9 @@ class ShareGroupTest {
     assertThat(error(join("a"))).isEqualTo(ErrorCode.INVALID_REQUEST);
     assertThat(join("a".repeat(37), "orders").errorMessage()).contains("37", "36");
     assertThat(
-            join("a", IntStream.range(0, 3_001).mapToObj(i -> "t" + i).toArray(String[]::new))
+            join("a", IntStream.range(0, 20_000).mapToObj(i -> "t" + i).toArray(String[]::new))
                 .errorMessage())
-        .contains("3001", "3000");
+        .contains("20000 topics", "900000", "message.max.bytes");
     assertThat(error(beat("a", 4))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     assertThat(fixture.state()).isEqualTo("gone");
   }

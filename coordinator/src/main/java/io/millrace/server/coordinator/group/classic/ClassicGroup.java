@@ -32,6 +32,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupRecor
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupValue;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.PartitionSet;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,9 +81,12 @@ public final class ClassicGroup implements Group {
 
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
   private final Map<String, String> staticMembers = new HashMap<>();
+  private MemberTotals totals = new MemberTotals();
 
   /** Member ids that were handed out and not used yet, the oldest first. */
   private final Set<String> pendingMembers = new LinkedHashSet<>();
+
+  private long pendingBytes;
 
   /** Members of the new generation that have not sent SyncGroup yet. */
   private final Set<String> pendingSync = new LinkedHashSet<>();
@@ -92,8 +96,8 @@ public final class ClassicGroup implements Group {
   /** The partitions assigned to any member; computed on demand, null after a change. */
   private @Nullable PartitionSet allAssigned;
 
-  /** The topics that {@link #allAssigned} was computed with. */
-  private @Nullable TopicsImage allAssignedTopics;
+  /** The topics that {@link #allAssigned} was computed with; weak, because they become outdated. */
+  private WeakReference<TopicsImage> allAssignedTopics = new WeakReference<>(null);
 
   /** Whether a member joined during the current part of the initial rebalance delay. */
   private boolean joinedDuringDelay;
@@ -111,18 +115,7 @@ public final class ClassicGroup implements Group {
 
   @Override
   public long unstoredBytes() {
-    long bytes = 0;
-    for (ClassicMember member : members.values()) {
-      bytes +=
-          ShardBudget.MEMBER_BYTES
-              + 4L * (id.length() + member.id().length() + member.clientId().length())
-              + ShardBudget.protocolBytes(member.protocols())
-              + member.assignment().remaining();
-    }
-    for (String pending : pendingMembers) {
-      bytes += ShardBudget.MEMBER_BYTES / 2 + 2L * pending.length();
-    }
-    return bytes;
+    return totals.heapBytes() + 4L * id.length() * members.size() + pendingBytes;
   }
 
   @Override
@@ -158,6 +151,7 @@ public final class ClassicGroup implements Group {
   void restore(ClassicGroupValue value) {
     members.clear();
     staticMembers.clear();
+    totals = new MemberTotals();
     protocolType = value.protocolType().isEmpty() ? null : value.protocolType();
     protocolName = value.protocol();
     leaderId = value.leader();
@@ -338,12 +332,15 @@ public final class ClassicGroup implements Group {
   }
 
   private void add(ClassicMember member) {
-    allAssigned = null;
+    if (member.assignment().hasRemaining()) {
+      allAssigned = null;
+    }
     if (members.isEmpty() && leaderId == null) {
       leaderId = member.id();
     }
     members.put(member.id(), member);
-    pendingMembers.remove(member.id());
+    member.countIn(totals);
+    removePending(member.id());
     if (member.instanceId() != null) {
       staticMembers.put(member.instanceId(), member.id());
     }
@@ -352,6 +349,7 @@ public final class ClassicGroup implements Group {
   void remove(ClassicMember member) {
     allAssigned = null;
     members.remove(member.id());
+    member.countIn(null);
     pendingSync.remove(member.id());
     if (member.instanceId() != null) {
       staticMembers.remove(member.instanceId(), member.id());
@@ -363,11 +361,21 @@ public final class ClassicGroup implements Group {
 
   /** Reserves a member id that the client is to join with. */
   void addPending(String memberId) {
-    pendingMembers.add(memberId);
+    if (pendingMembers.add(memberId)) {
+      pendingBytes += bytesOfPending(memberId);
+    }
   }
 
   boolean removePending(String memberId) {
-    return pendingMembers.remove(memberId);
+    boolean removed = pendingMembers.remove(memberId);
+    if (removed) {
+      pendingBytes -= bytesOfPending(memberId);
+    }
+    return removed;
+  }
+
+  private static long bytesOfPending(String memberId) {
+    return ShardBudget.MEMBER_BYTES / 2 + 2L * memberId.length();
   }
 
   Set<String> pendingMembers() {
@@ -411,7 +419,7 @@ public final class ClassicGroup implements Group {
   // ---- joining
 
   long waitingForJoin() {
-    return members.values().stream().filter(ClassicMember::isWaitingForJoin).count();
+    return totals.waitingForJoin();
   }
 
   boolean hasAllJoined() {
@@ -445,8 +453,12 @@ public final class ClassicGroup implements Group {
     return members.values().stream().mapToInt(ClassicMember::rebalanceTimeoutMs).max().orElse(0);
   }
 
-  int metadataBytes() {
-    return members.values().stream().mapToInt(ClassicMember::metadataBytes).sum();
+  long metadataBytes() {
+    return totals.metadataBytes();
+  }
+
+  long assignmentBytes() {
+    return totals.assignmentBytes();
   }
 
   // ---- syncing
@@ -477,10 +489,10 @@ public final class ClassicGroup implements Group {
     PartitionSet own = ConsumerProtocol.assignment(member.assignment(), image);
     PartitionSet others = own == null ? partitions : partitions.minus(own);
     PartitionSet all = allAssigned;
-    if (all == null || !image.topics().equals(allAssignedTopics)) {
+    if (all == null || !image.topics().equals(allAssignedTopics.get())) {
       all = allAssigned(image);
       allAssigned = all;
-      allAssignedTopics = image.topics();
+      allAssignedTopics = new WeakReference<>(image.topics());
     }
     return others.intersects(all);
   }
@@ -529,7 +541,7 @@ public final class ClassicGroup implements Group {
   }
 
   private boolean isSupportedByAll(String protocol) {
-    return members.values().stream().allMatch(member -> member.supports(protocol));
+    return totals.supporters(protocol) == members.size();
   }
 
   /**

@@ -17,6 +17,7 @@ import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupValue;
@@ -165,17 +166,20 @@ public final class ClassicGroups {
       CoordinatorTurn<GroupRecord> turn,
       ClassicGroup group,
       List<SyncGroupRequestAssignment> assignments) {
-    long bytes = 0;
+    long bytes = group.metadataBytes(); // one record holds them and the assignments
     Map<String, ByteBuffer> byMember = new HashMap<>();
     for (SyncGroupRequestAssignment assignment : assignments) {
       byMember.put(assignment.memberId(), assignment.assignment());
       bytes += assignment.assignment().remaining();
     }
-    if (bytes + group.metadataBytes() > config.maxRecordBytes()) { // one record holds both
+    int limit = turn.recordLimit(config.maxRecordBytes());
+    if (bytes > limit) {
+      String reason = RequestBounds.tooLarge("the group with its assignment", bytes, limit);
+      LOG.warn("assignment refused group={} because={}", group.id(), reason);
       for (ClassicMember member : group.members()) {
         member.answerSync(turn, ClassicResponses.syncError(ErrorCode.UNKNOWN_SERVER_ERROR));
       }
-      rebalance.start(turn, group, "the assignment is too large: " + bytes + " bytes");
+      rebalance.start(turn, group, reason);
       return;
     }
     group.assign(byMember, turn.wallMillis());

@@ -16,12 +16,16 @@ import io.millrace.server.coordinator.group.record.ConsumerProtocol.Subscription
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles JoinGroup for a {@link ClassicGroup}: who may join, and under which member id. A join
  * starts a rebalance, unless {@link MemberReplacement} applies. Stateless except for member ids.
  */
 final class ClassicJoin {
+  private static final Logger LOG = LoggerFactory.getLogger(ClassicJoin.class);
+
   private static final short FIRST_WITH_REQUIRED_MEMBER_ID = 4;
 
   /** Member ids of one group that were handed out and not used yet; the oldest are dropped. */
@@ -48,7 +52,7 @@ final class ClassicJoin {
       GroupClient client,
       JoinGroupRequest request,
       Answer<JoinGroupResponse> answer) {
-    ErrorCode error = check(group, client, request);
+    ErrorCode error = check(turn, group, client, request);
     if (error != ErrorCode.NONE) {
       turn.answer(answer, ClassicResponses.joinError(request.memberId(), error));
       if (error == ErrorCode.GROUP_MAX_SIZE_REACHED && group.removePending(request.memberId())) {
@@ -61,7 +65,11 @@ final class ClassicJoin {
     }
   }
 
-  private ErrorCode check(ClassicGroup group, GroupClient client, JoinGroupRequest request) {
+  private ErrorCode check(
+      CoordinatorTurn<GroupRecord> turn,
+      ClassicGroup group,
+      GroupClient client,
+      JoinGroupRequest request) {
     String instanceId = request.groupInstanceId();
     String replaced =
         instanceId != null && request.memberId().isEmpty() ? group.staticMember(instanceId) : null;
@@ -74,20 +82,36 @@ final class ClassicJoin {
           case COMPLETING_REBALANCE, STABLE -> known != null || group.members().size() < maxSize;
           case EMPTY -> true;
         };
-    int others = group.metadataBytes() - (known == null ? 0 : known.metadataBytes());
-    long metadataBytes =
-        (long) others
-            + RequestBounds.bytes(
-                request.groupInstanceId(), client.clientId(), request.protocols());
-    // The record may be written with the current assignment, when a static member is replaced.
-    long assignmentBytes =
-        group.members().stream().mapToLong(member -> member.assignment().remaining()).sum();
-    if (!hasRoom || metadataBytes + assignmentBytes > config.maxRecordBytes()) {
+    if (!hasRoom || !fitsIntoRecord(turn, group, known, client, request)) {
       return ErrorCode.GROUP_MAX_SIZE_REACHED;
     }
     return group.supports(request.protocolType(), request.protocols())
         ? ErrorCode.NONE
         : ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
+  }
+
+  private boolean fitsIntoRecord(
+      CoordinatorTurn<GroupRecord> turn,
+      ClassicGroup group,
+      @Nullable ClassicMember known,
+      GroupClient client,
+      JoinGroupRequest request) {
+    // The record may be written with the current assignment, when a static member is replaced.
+    long bytes =
+        group.metadataBytes()
+            + group.assignmentBytes()
+            - (known == null ? 0 : known.metadataBytes())
+            + RequestBounds.bytes(
+                request.groupInstanceId(), client.clientId(), request.protocols());
+    int limit = turn.recordLimit(config.maxRecordBytes());
+    if (bytes > limit) { // the response has no field for a message
+      LOG.warn(
+          "join refused group={} members={} because={}",
+          group.id(),
+          group.members().size(),
+          RequestBounds.tooLarge("the group", bytes, limit));
+    }
+    return bytes <= limit;
   }
 
   private void joinWithoutId(

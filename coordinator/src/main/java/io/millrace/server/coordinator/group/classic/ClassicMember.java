@@ -12,6 +12,7 @@ import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
+import io.millrace.server.coordinator.group.membership.ShardBudget;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicMemberValue;
 import java.nio.ByteBuffer;
@@ -35,6 +36,9 @@ public final class ClassicMember {
   private List<JoinGroupRequestProtocol> protocols;
   private ByteBuffer assignment = NO_BYTES;
   private boolean isNew;
+
+  /** The totals of the group; null while the member is in none. */
+  private @Nullable MemberTotals totals;
 
   private @Nullable Answer<JoinGroupResponse> waitingJoin;
   private @Nullable Answer<SyncGroupResponse> waitingSync;
@@ -109,6 +113,22 @@ public final class ClassicMember {
         : request.rebalanceTimeoutMs();
   }
 
+  /** Moves the member into the totals of a group, or with null out of them. */
+  void countIn(@Nullable MemberTotals next) {
+    change(() -> totals = next);
+  }
+
+  /** Every change of a field that {@link MemberTotals} counts must go through this method. */
+  private void change(Runnable change) {
+    if (totals != null) {
+      totals.subtract(this);
+    }
+    change.run();
+    if (totals != null) {
+      totals.add(this);
+    }
+  }
+
   // ---- properties
 
   public String id() {
@@ -145,10 +165,6 @@ public final class ClassicMember {
     return protocols;
   }
 
-  boolean supports(String protocol) {
-    return protocols.stream().anyMatch(candidate -> candidate.name().equals(protocol));
-  }
-
   /** The member's metadata for a protocol; empty when the member does not support it. */
   ByteBuffer metadata(@Nullable String protocol) {
     for (JoinGroupRequestProtocol candidate : protocols) {
@@ -157,6 +173,13 @@ public final class ClassicMember {
       }
     }
     return NO_BYTES;
+  }
+
+  long heapBytes() {
+    return ShardBudget.MEMBER_BYTES
+        + 4L * (id.length() + clientId.length())
+        + ShardBudget.protocolBytes(protocols)
+        + assignment.remaining();
   }
 
   int metadataBytes() {
@@ -169,7 +192,7 @@ public final class ClassicMember {
   }
 
   void assign(ByteBuffer newAssignment) {
-    assignment = newAssignment;
+    change(() -> assignment = newAssignment);
   }
 
   /**
@@ -186,13 +209,13 @@ public final class ClassicMember {
 
   /** Updates the member from its request when it rejoins. */
   void update(JoinGroupRequest request) {
-    protocols = request.protocols();
+    setProtocols(request.protocols());
     rebalanceTimeoutMs = rebalanceTimeout(request);
     sessionTimeoutMs = request.sessionTimeoutMs();
   }
 
   void setProtocols(List<JoinGroupRequestProtocol> supported) {
-    protocols = supported;
+    change(() -> protocols = supported);
   }
 
   // ---- JoinGroup and SyncGroup
@@ -202,14 +225,14 @@ public final class ClassicMember {
   }
 
   void waitForJoin(Answer<JoinGroupResponse> answer) {
-    waitingJoin = answer;
+    change(() -> waitingJoin = answer);
   }
 
   /** Answers the pending JoinGroup request, if there is one. */
   void answerJoin(CoordinatorTurn<GroupRecord> turn, JoinGroupResponse response) {
     Answer<JoinGroupResponse> waiting = waitingJoin;
     if (waiting != null) {
-      waitingJoin = null;
+      change(() -> waitingJoin = null);
       turn.answer(waiting, response);
     }
   }

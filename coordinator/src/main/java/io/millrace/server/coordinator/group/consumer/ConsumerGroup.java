@@ -21,6 +21,7 @@ import io.millrace.protocol.message.SyncGroupResponse;
 import io.millrace.server.coordinator.Answer;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.classic.ClassicResponses;
+import io.millrace.server.coordinator.group.membership.AssignmentPace;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
@@ -38,6 +39,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord.TargetRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +61,13 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerGroup extends EpochGroup<MemberValue> {
   private static final short FIRST_WITH_MEMBER_EPOCH = 9;
 
+  /** What a member asks for. Most members ask for the same, which is then resolved only once. */
+  record Subscription(List<String> topics, @Nullable String regex) {
+    static Subscription of(MemberValue member) {
+      return new Subscription(member.topics(), member.regex());
+    }
+  }
+
   private final ConsumerGroups rules;
   private int epoch;
   private long metadataHash;
@@ -69,6 +78,7 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
   private final Map<Uuid, Map<Integer, String>> holders = new HashMap<>();
 
   private final RegexViewers viewers = new RegexViewers();
+  private final AssignmentPace pace = new AssignmentPace();
 
   ConsumerGroup(String id, ConsumerGroups rules) {
     super(id, MemberValue::instanceId);
@@ -144,8 +154,11 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
           .byTopic()
           .forEach(
               (topic, partitions) -> {
-                Map<Integer, String> held = holders.getOrDefault(topic, Map.of());
+                Map<Integer, String> held = holders.getOrDefault(topic, new HashMap<>());
                 partitions.forEach(partition -> held.remove(partition, memberId));
+                if (held.isEmpty()) {
+                  holders.remove(topic);
+                }
               });
     }
     if (value != null) {
@@ -170,6 +183,10 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
 
   // ---- state
 
+  AssignmentPace pace() {
+    return pace;
+  }
+
   int epoch() {
     return epoch;
   }
@@ -180,6 +197,16 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
 
   int assignmentEpoch() {
     return assignmentEpoch;
+  }
+
+  /** Whether the group has changed since its target assignment was computed. */
+  boolean needsAssignment() {
+    return assignmentEpoch < epoch;
+  }
+
+  /** Whether a member has joined since the target assignment was computed. */
+  boolean awaitsFirstTarget(String memberId) {
+    return needsAssignment() && !hasTarget(memberId);
   }
 
   SortedMap<String, RegexValue> regexes() {
@@ -219,8 +246,11 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
                     .allMatch(classic -> classic == null || classic.supports(protocol.name())));
   }
 
-  /** Whether other members hold partitions of the member's target assignment. */
+  /** Whether the member has no target assignment yet, or others hold partitions of that target. */
   boolean waitsForOthers(String memberId) {
+    if (awaitsFirstTarget(memberId)) {
+      return true;
+    }
     PartitionSet missing = target(memberId).minus(current(memberId).assigned());
     return !missing.keep((topic, partition) -> holder(topic, partition) != null).isEmpty();
   }
@@ -260,7 +290,12 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
   /** The topics that any member subscribes to. */
   Set<String> subscribedTopics() {
     Set<String> all = new TreeSet<>();
-    members().values().forEach(member -> all.addAll(topicsOf(member)));
+    Set<Subscription> seen = new HashSet<>();
+    for (MemberValue member : members().values()) {
+      if (seen.add(Subscription.of(member))) {
+        all.addAll(topicsOf(member));
+      }
+    }
     return all;
   }
 

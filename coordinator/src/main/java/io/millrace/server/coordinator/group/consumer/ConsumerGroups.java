@@ -1,6 +1,6 @@
 package io.millrace.server.coordinator.group.consumer;
 
-import io.millrace.protocol.ErrorCode;
+import io.millrace.api.Internal;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.server.coordinator.CoordinatorTurn;
@@ -88,7 +88,14 @@ public final class ConsumerGroups {
    */
   public @Nullable ConsumerGroupHeartbeatResponse checkRequest(
       ConsumerGroupHeartbeatRequest request) {
-    return checks.checkRequest(request);
+    return checkRequest(request, config.maxRecordBytes());
+  }
+
+  /** The same with the current limit of a record. */
+  @Internal
+  public @Nullable ConsumerGroupHeartbeatResponse checkRequest(
+      ConsumerGroupHeartbeatRequest request, int maxRecordBytes) {
+    return checks.checkRequest(request, maxRecordBytes);
   }
 
   ConsumerGroupHeartbeatResponse heartbeat(
@@ -111,16 +118,11 @@ public final class ConsumerGroups {
     if (request.memberEpoch() < 0) {
       return leave(turn, group, request);
     }
-    String regex = request.subscribedTopicRegex();
-    if (Subscriptions.matchesTooMuch(
-        group, client, regex, turn.image().topics(), config.maxRecordBytes())) {
-      return ConsumerResponses.failed(
-          ErrorCode.INVALID_REGULAR_EXPRESSION,
-          "SubscribedTopicRegex '"
-              + regex
-              + "' matches more topics than fit into "
-              + config.maxRecordBytes()
-              + " bytes, the limit of a group.");
+    refusal =
+        Subscriptions.checkSize(
+            turn, group, client, request, turn.recordLimit(config.maxRecordBytes()));
+    if (refusal != null) {
+      return ConsumerResponses.failed(refusal.error(), refusal.message());
     }
     String instanceId = request.instanceId();
     String replaced =
@@ -137,7 +139,7 @@ public final class ConsumerGroups {
     startSession(turn, group, memberId);
     int intervalMs =
         HeartbeatInterval.next(
-            after.state() == MemberState.UNRELEASED,
+            after.state() == MemberState.UNRELEASED || (changed && group.needsAssignment()),
             group.changes(),
             group.size(),
             turn.nowMillis(),
@@ -172,27 +174,38 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Advances the group epoch and the target assignment if subscriptions or topics have changed.
+   * Advances the group epoch and the target assignment if subscriptions or topics have changed. If
+   * the assignment must wait, a later heartbeat computes it.
    *
    * @param changed whether a subscription has changed
    */
   void advanceGroup(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, boolean changed) {
+    if (group.pace().mustWait(turn.nowMillis())) {
+      if (changed) {
+        nextEpoch(turn, group, group.metadataHash());
+      }
+      return;
+    }
     boolean checkTopics =
         group
             .changes()
             .startTopicsCheck(turn.image().topics(), turn.nowMillis(), TOPICS_CHECK_MILLIS);
     boolean bump =
-        Subscriptions.resolveRegexes(turn, group, checkTopics, config.maxRecordBytes()) || changed;
+        Subscriptions.resolveRegexes(
+                turn, group, checkTopics, turn.recordLimit(config.maxRecordBytes()))
+            || changed;
     long hash =
-        bump || checkTopics
+        bump || checkTopics || group.needsAssignment()
             ? TargetAssignment.metadataHash(group.subscribedTopics(), turn.image())
             : group.metadataHash();
-    bump |= hash != group.metadataHash();
-    if (bump) {
+    boolean hasOtherTopics = hash != group.metadataHash();
+    if (bump || (hasOtherTopics && !group.needsAssignment())) {
       nextEpoch(turn, group, hash);
       group.changes().explain(Rebalance.ofTopics(turn.wallMillis()));
+    } else if (hasOtherTopics) { // the epoch began with the hash of its predecessor
+      turn.append(new EpochRecord(group.id(), new EpochValue(group.epoch(), hash)));
     }
-    if (group.assignmentEpoch() < group.epoch()) {
+    if (group.needsAssignment()) {
       assign(turn, group);
     }
   }
@@ -225,6 +238,11 @@ public final class ConsumerGroups {
               }
             });
     turn.append(new TargetEpochRecord(group.id(), group.epoch()));
+    long items = 0;
+    for (Map.Entry<String, MemberValue> member : group.members().entrySet()) {
+      items += 1L + member.getValue().topics().size() + group.target(member.getKey()).size();
+    }
+    group.pace().charge(turn.nowMillis(), items);
     LOG.info(
         "group has a new assignment group={} epoch={} members={} assignor={}",
         group.id(),
@@ -258,15 +276,17 @@ public final class ConsumerGroups {
       CurrentValue before,
       @Nullable PartitionSet reported) {
     CurrentValue next =
-        Reconciliation.next(
-            before,
-            group.target(memberId),
-            group.assignmentEpoch(),
-            reported,
-            (topic, partition) -> {
-              String holder = group.holder(topic, partition);
-              return holder == null || holder.equals(memberId);
-            });
+        group.awaitsFirstTarget(memberId)
+            ? Reconciliation.withoutTarget(before, group.epoch())
+            : Reconciliation.next(
+                before,
+                group.target(memberId),
+                group.assignmentEpoch(),
+                reported,
+                (topic, partition) -> {
+                  String holder = group.holder(topic, partition);
+                  return holder == null || holder.equals(memberId);
+                });
     if (next.equals(before)) {
       return before;
     }

@@ -26,6 +26,8 @@ import io.millrace.server.coordinator.group.record.MemberState;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles members of a consumer group that use the classic protocol (KIP-848, {@code
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * step: partitions to revoke, a new epoch, or partitions that other members have revoked.
  */
 final class EmulatedMembers {
+  private static final Logger LOG = LoggerFactory.getLogger(EmulatedMembers.class);
+
   private static final short FIRST_WITH_REQUIRED_MEMBER_ID = 4;
 
   private final GroupConfig config;
@@ -62,7 +66,7 @@ final class EmulatedMembers {
     String memberId = request.memberId();
     String instanceId = request.groupInstanceId();
     String holder = instanceId == null ? null : group.staticMember(instanceId);
-    ErrorCode error = checkJoin(group, request, holder);
+    ErrorCode error = checkJoin(turn, group, request, holder);
     if (error != ErrorCode.NONE) {
       return ClassicResponses.joinError(memberId, error);
     }
@@ -138,13 +142,22 @@ final class EmulatedMembers {
   }
 
   private ErrorCode checkJoin(
-      ConsumerGroup group, JoinGroupRequest request, @Nullable String holder) {
+      CoordinatorTurn<GroupRecord> turn,
+      ConsumerGroup group,
+      JoinGroupRequest request,
+      @Nullable String holder) {
     boolean known = group.members().containsKey(request.memberId()) || holder != null;
     if (!known && group.members().size() >= config.consumer().maxSize()) {
       return ErrorCode.GROUP_MAX_SIZE_REACHED;
     }
     // Each member has a record of its own, so the limit applies to the member.
-    if (RequestBounds.bytesOfAll(request.protocols()) > config.maxRecordBytes() / 2) {
+    long bytes = 2L * RequestBounds.bytesOfAll(request.protocols()); // the topics are stored twice
+    int limit = turn.recordLimit(config.maxRecordBytes());
+    if (bytes > limit) {
+      LOG.warn(
+          "join refused group={} because={}",
+          group.id(),
+          RequestBounds.tooLarge("the member", bytes, limit));
       return ErrorCode.GROUP_MAX_SIZE_REACHED;
     }
     if (!ConsumerProtocol.TYPE.equals(request.protocolType())
@@ -185,7 +198,7 @@ final class EmulatedMembers {
     }
     CurrentValue current = group.current(memberId);
     // A member that must revoke partitions first needs its assignment, to learn which.
-    if (group.epoch() > current.epoch() && current.state() != MemberState.UNREVOKED) {
+    if (isBehind(turn, group, current) && current.state() != MemberState.UNREVOKED) {
       requestJoin(turn, group, memberId, member);
       return ClassicResponses.syncError(ErrorCode.REBALANCE_IN_PROGRESS);
     }
@@ -222,7 +235,7 @@ final class EmulatedMembers {
     groups.advanceGroup(turn, group, false); // no member leads, so none reports new partitions
     CurrentValue current = group.current(memberId);
     boolean mustJoin =
-        current.epoch() < group.epoch()
+        isBehind(turn, group, current)
             || current.state() == MemberState.UNREVOKED
             || (current.state() == MemberState.UNRELEASED && !group.waitsForOthers(memberId));
     if (mustJoin) {
@@ -230,6 +243,13 @@ final class EmulatedMembers {
       return ErrorCode.REBALANCE_IN_PROGRESS;
     }
     return ErrorCode.NONE;
+  }
+
+  /** Whether joining again now would give the member a newer epoch. */
+  private static boolean isBehind(
+      CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, CurrentValue member) {
+    return member.epoch()
+        < (group.pace().mustWait(turn.nowMillis()) ? group.assignmentEpoch() : group.epoch());
   }
 
   /** The member must join again within its rebalance timeout, counted from the first request. */

@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.group.consumer;
 
 import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.classic.ClassicGroup;
 import io.millrace.server.coordinator.group.classic.ClassicGroups;
 import io.millrace.server.coordinator.group.classic.ClassicMember;
@@ -29,8 +30,11 @@ import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,13 +126,13 @@ public final class GroupMigration {
     turn.append(new EpochRecord(id, new EpochValue(epoch, 0)));
     turn.append(new TargetEpochRecord(id, epoch));
     Map<String, PartitionSet> assignments = new HashMap<>();
-    PartitionSet taken = PartitionSet.EMPTY;
+    Set<Partition> taken = new HashSet<>();
+    PartitionSet.Rule take = (topic, index) -> taken.add(new Partition(topic, index));
     for (ClassicMember member : group.members()) {
       PartitionSet sent = ConsumerProtocol.assignment(member.assignment(), turn.image());
       // If the leader assigned a partition twice, the first member keeps it.
-      PartitionSet assigned = sent == null ? PartitionSet.EMPTY : sent.minus(taken);
+      PartitionSet assigned = sent == null ? PartitionSet.EMPTY : sent.keep(take);
       assignments.put(member.id(), assigned);
-      taken = taken.plus(assigned);
     }
     for (ClassicMember member : group.members()) {
       PartitionSet assigned = assignments.getOrDefault(member.id(), PartitionSet.EMPTY);
@@ -138,8 +142,7 @@ public final class GroupMigration {
       PartitionSet revoking =
           subscription == null
               ? PartitionSet.EMPTY
-              : ConsumerProtocol.partitions(subscription.owned(), turn.image()).minus(taken);
-      taken = taken.plus(revoking);
+              : ConsumerProtocol.partitions(subscription.owned(), turn.image()).keep(take);
       turn.append(new MemberRecord(id, member.id(), upgraded(member, subscription)));
       turn.append(new TargetRecord(id, member.id(), assigned));
       MemberState state = revoking.isEmpty() ? MemberState.STABLE : MemberState.UNREVOKED;
@@ -190,18 +193,24 @@ public final class GroupMigration {
   /** As in a classic group, the metadata and the assignments may each use half of the record. */
   private boolean fitsIntoOneRecord(
       CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String protocol) {
+    int half = turn.recordLimit(config.maxRecordBytes()) / 2;
     long metadata = 0;
+    for (MemberValue member : group.members().values()) {
+      ClassicSide classic = Objects.requireNonNull(member.classic());
+      metadata += RequestBounds.bytes(member.instanceId(), member.clientId(), classic.protocols());
+    }
+    if (metadata > half) {
+      return false; // each join of such a group gets here, and encoding assignments is expensive
+    }
     long assignments = 0;
     for (Map.Entry<String, MemberValue> member : group.members().entrySet()) {
-      ClassicSide classic = member.getValue().classic();
-      if (classic != null) {
-        ClassicMemberValue value =
-            downgraded(turn, group, member.getKey(), member.getValue(), classic, protocol);
-        metadata += RequestBounds.bytes(value.instanceId(), value.clientId(), classic.protocols());
-        assignments += value.assignment().remaining();
-      }
+      ClassicSide classic = Objects.requireNonNull(member.getValue().classic());
+      assignments +=
+          downgraded(turn, group, member.getKey(), member.getValue(), classic, protocol)
+              .assignment()
+              .remaining();
     }
-    return Math.max(metadata, assignments) <= config.maxRecordBytes() / 2;
+    return assignments <= half;
   }
 
   private ClassicGroup convert(

@@ -19,7 +19,8 @@ final class HeartbeatChecks {
    * Validates a request independently of its group's state. Returns the error, or null if it is
    * valid.
    */
-  @Nullable ConsumerGroupHeartbeatResponse checkRequest(ConsumerGroupHeartbeatRequest request) {
+  @Nullable ConsumerGroupHeartbeatResponse checkRequest(
+      ConsumerGroupHeartbeatRequest request, int maxRecordBytes) {
     int epoch = request.memberEpoch();
     String problem = null;
     if (request.groupId().isBlank()) {
@@ -45,7 +46,7 @@ final class HeartbeatChecks {
       }
     }
     if (problem == null) {
-      problem = RequestBounds.problem(request, config.maxRecordBytes());
+      problem = RequestBounds.problem(request, maxRecordBytes);
     }
     if (problem != null) {
       return ConsumerResponses.failed(ErrorCode.INVALID_REQUEST, problem);

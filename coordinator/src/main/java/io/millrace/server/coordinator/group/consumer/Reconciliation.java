@@ -47,6 +47,18 @@ final class Reconciliation {
     return advance(current, target, targetEpoch, reported, isFree);
   }
 
+  /**
+   * A new member that waits for the next target assignment. The member gets the group's epoch,
+   * because a removed member with the same id may have had the assignment's epoch, and its delayed
+   * commits must stay invalid.
+   */
+  static CurrentValue withoutTarget(CurrentValue current, int groupEpoch) {
+    return current.epoch() > 0
+        ? current
+        : new CurrentValue(
+            groupEpoch, 0, MemberState.UNRELEASED, PartitionSet.EMPTY, PartitionSet.EMPTY);
+  }
+
   private static CurrentValue advance(
       CurrentValue current,
       PartitionSet target,

@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group.consumer;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.AclsImage;
 import io.millrace.server.acl.Permissions;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +23,10 @@ final class RegexViewers {
   private record Viewer(String regex, Permissions permissions) {}
 
   private final Map<String, Viewer> byMember = new HashMap<>();
-  private AclsImage acls = AclsImage.EMPTY;
+
+  /** Weak, or each idle group would keep the metadata of its last request on the heap. */
+  private WeakReference<AclsImage> acls = new WeakReference<>(AclsImage.EMPTY);
+
   private boolean changed;
 
   /**
@@ -47,9 +51,12 @@ final class RegexViewers {
   /** Whether permissions may have changed since the last call. */
   @SuppressWarnings("ReferenceEquality") // images share the object while no ACL changes
   boolean takeChange(AclsImage now) {
-    boolean result = changed || now != acls;
+    if (now != acls.get()) {
+      acls = new WeakReference<>(now);
+      changed = true;
+    }
+    boolean result = changed;
     changed = false;
-    acls = now;
     return result;
   }
 

@@ -2,9 +2,12 @@ package io.millrace.server.coordinator.group.consumer;
 
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.membership.GroupClient;
+import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.MemberRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.MemberValue;
@@ -69,11 +72,49 @@ final class Subscriptions {
         || !Objects.equals(old.assignor(), now.assignor());
   }
 
+  /** Null if the records that a heartbeat's subscription leads to can be stored. */
+  static @Nullable Refusal checkSize(
+      CoordinatorTurn<GroupRecord> turn,
+      ConsumerGroup group,
+      GroupClient client,
+      ConsumerGroupHeartbeatRequest request,
+      int maxRecordBytes) {
+    TopicsImage topics = turn.image().topics();
+    String regex = request.subscribedTopicRegex();
+    if (matchesTooMuch(group, client, regex, topics, maxRecordBytes)) {
+      return new Refusal(
+          ErrorCode.INVALID_REGULAR_EXPRESSION,
+          "SubscribedTopicRegex '"
+              + regex
+              + "' matches more topics than fit into "
+              + maxRecordBytes
+              + " bytes, the limit of a group. "
+              + RequestBounds.REMEDY);
+    }
+    List<String> names = request.subscribedTopicNames();
+    if (names == null || !group.isEmpty()) {
+      return null;
+    }
+    // The first member gets all partitions, each with the epoch of its assignment.
+    long bytes =
+        names.stream()
+            .distinct()
+            .map(topics::topic)
+            .filter(Objects::nonNull)
+            .mapToLong(topic -> TOPIC_BYTES + 2L * FIELD_BYTES * topic.partitions().size())
+            .sum();
+    return bytes <= turn.maxBatchBytes()
+        ? null
+        : new Refusal(
+            ErrorCode.INVALID_REQUEST,
+            RequestBounds.tooLarge("The assignment", bytes, turn.maxBatchBytes()));
+  }
+
   /**
    * Whether a regular expression that is new in the group matches too many topics: their names, or
    * all their partitions when one member gets them, must fit into a record.
    */
-  static boolean matchesTooMuch(
+  private static boolean matchesTooMuch(
       ConsumerGroup group,
       GroupClient client,
       @Nullable String regex,
@@ -121,11 +162,12 @@ final class Subscriptions {
       if (!fit(topics, turn.image().topics(), maxRecordBytes)) {
         LOG.warn(
             "regular expression matches too many topics, ignoring new ones group={} regex={}"
-                + " topics={} maxRecordBytes={}",
+                + " topics={} maxRecordBytes={}. {}",
             group.id(),
             regex,
             topics.size(),
-            maxRecordBytes);
+            maxRecordBytes,
+            RequestBounds.REMEDY);
         topics =
             known == null ? List.of() : known.topics().stream().filter(visible.getValue()).toList();
       }

@@ -10,6 +10,7 @@ import io.millrace.server.coordinator.group.assignor.GroupSpec;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Member;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Topic;
+import io.millrace.server.coordinator.group.consumer.ConsumerGroup.Subscription;
 import io.millrace.server.coordinator.group.record.GroupRecord.MemberValue;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.util.ArrayList;
@@ -18,11 +19,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Computes the target assignment of a consumer group. Pure. */
 final class TargetAssignment {
@@ -73,14 +76,12 @@ final class TargetAssignment {
       }
     }
     SortedMap<String, Member> members = new TreeMap<>();
+    Map<Subscription, Set<Uuid>> resolved = new HashMap<>();
     for (Map.Entry<String, MemberValue> entry : group.members().entrySet()) {
-      Set<Uuid> subscribed = new HashSet<>();
-      for (String name : group.topicsOf(entry.getValue())) {
-        TopicImage topic = image.topics().topic(name);
-        if (topic != null) {
-          subscribed.add(topic.id());
-        }
-      }
+      Set<Uuid> subscribed =
+          resolved.computeIfAbsent(
+              Subscription.of(entry.getValue()),
+              first -> idsOf(group.topicsOf(entry.getValue()), image));
       Set<Partition> owned = new HashSet<>();
       group
           .target(entry.getKey())
@@ -97,6 +98,14 @@ final class TargetAssignment {
         .assign(new GroupSpec(members, topics))
         .forEach((memberId, partitions) -> targets.put(memberId, toSet(partitions)));
     return targets;
+  }
+
+  private static Set<Uuid> idsOf(Set<String> names, MetadataImage image) {
+    return names.stream()
+        .map(image.topics()::topic)
+        .filter(Objects::nonNull)
+        .map(TopicImage::id)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static PartitionSet toSet(SortedSet<Partition> partitions) {

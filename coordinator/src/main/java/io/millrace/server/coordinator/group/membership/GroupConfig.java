@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The settings of group coordination.
  *
- * @param maxRecordBytes the largest record that the state of one group may need
+ * @param maxRecordBytes the largest record that the state of one group may need, unless {@code
+ *     message.max.bytes} is raised
  * @param migrationPolicy {@code group.consumer.migration.policy}
  * @param startAddedPartitions {@code group.start.added.partitions}, for topics that do not set it:
  *     whether groups read partitions that are added to a topic from the beginning

@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.group.membership;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.TopicsImage;
+import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the shard's loop")
 public final class RecentChanges {
   private long emptySince = -1;
-  private @Nullable TopicsImage checkedTopics;
+
+  /** Weak, or each idle group would keep the metadata of its last request on the heap. */
+  private @Nullable WeakReference<TopicsImage> checkedTopics;
+
   private long checkedMillis;
   private boolean changed;
   private long changedMillis;
@@ -61,9 +65,9 @@ public final class RecentChanges {
   public boolean startTopicsCheck(TopicsImage topics, long nowMillis, long intervalMillis) {
     boolean due =
         checkedTopics == null
-            || (checkedTopics != topics && nowMillis - checkedMillis >= intervalMillis);
+            || (checkedTopics.get() != topics && nowMillis - checkedMillis >= intervalMillis);
     if (due) {
-      checkedTopics = topics;
+      checkedTopics = new WeakReference<>(topics);
       checkedMillis = nowMillis;
     }
     return due;

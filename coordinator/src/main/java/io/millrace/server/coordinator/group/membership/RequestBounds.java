@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.membership;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.JoinGroupRequest;
 import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class RequestBounds {
   /** Such a text has fewer than 32767 bytes, even with the unique part of a member id. */
   public static final int MAX_TEXT_CHARS = 10_000;
+
+  /** What lets a group store larger records. */
+  @Internal public static final String REMEDY = "Raise message.max.bytes on the brokers.";
 
   /** Protocols are compared with those of all other members. */
   static final int MAX_PROTOCOLS = 100;
@@ -98,12 +102,18 @@ public final class RequestBounds {
     if (topics != null) {
       long bytes = 0;
       for (String topic : topics) {
-        bytes += FIELD_BYTES + (long) topic.length() * MAX_BYTES_PER_CHAR;
+        bytes += FIELD_BYTES + topic.getBytes(StandardCharsets.UTF_8).length;
       }
       if (bytes > maxRecordBytes) {
-        return "SubscribedTopicNames may take " + bytes + " bytes, limit " + maxRecordBytes + ".";
+        return tooLarge("SubscribedTopicNames", bytes, maxRecordBytes);
       }
     }
     return null;
+  }
+
+  /** The message for something that does not fit into a record. */
+  @Internal
+  public static String tooLarge(String what, long bytes, long limit) {
+    return what + " would take " + bytes + " bytes, but the limit is " + limit + ". " + REMEDY;
   }
 }

@@ -36,6 +36,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The committed offsets of all groups of a shard. Their keys contain the topic name, as in Kafka,
@@ -54,10 +56,18 @@ public final class CommittedOffsets {
     }
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(CommittedOffsets.class);
+
   private static final short FIRST_COMMIT_BY_ID = 10;
 
-  /** Each record repeats the group id, so a small request can become a very large append. */
-  private static final long MAX_ID_CHARS_PER_COMMIT = 4 << 20;
+  /**
+   * Each record repeats the group id, so a small request can become a very large append. The ids
+   * may take this part of the groups' budget.
+   */
+  private static final int BUDGET_PART_PER_COMMIT = 8;
+
+  /** What the ids may take however small the heap is. */
+  private static final long GUARANTEED_ID_CHARS = 4 << 20;
 
   private final Map<String, SortedMap<Key, CommittedOffset>> byGroup = new HashMap<>();
   private final ShardBudget budget;
@@ -209,7 +219,13 @@ public final class CommittedOffsets {
   private OffsetCommitResponse commit(
       CoordinatorTurn<GroupRecord> turn, short version, OffsetCommitRequest request, Store store) {
     long partitions = request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum();
-    if (partitions * request.groupId().length() > MAX_ID_CHARS_PER_COMMIT) {
+    long maxIdChars = Math.max(GUARANTEED_ID_CHARS, budget.node().limit() / BUDGET_PART_PER_COMMIT);
+    if (partitions * request.groupId().length() > maxIdChars) {
+      LOG.warn(
+          "commit refused group={} partitions={} limit={}; shorten group.id or raise MILLRACE_HEAP",
+          request.groupId(),
+          partitions,
+          maxIdChars / request.groupId().length());
       return commitAnswer(request, (topic, partition) -> ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
     }
     boolean byId = version >= FIRST_COMMIT_BY_ID;

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.share;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
@@ -9,9 +10,12 @@ import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
+import io.millrace.server.coordinator.group.membership.AssignmentPace;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
+import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
@@ -41,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the shard's loop")
 public final class ShareGroup extends EpochGroup<ShareMemberValue>
     implements WithoutClassicMembers {
-  /** This many topics fit into one record, even with the longest names. */
-  static final int MAX_TOPICS = 3_000;
+  /** What a topic takes in a record besides its name, with the partitions of a small topic. */
+  private static final int TOPIC_BYTES = 48;
 
   private final ShareGroups rules;
   private int epoch;
@@ -51,6 +55,7 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
 
   // Not in the log.
   private ShareTarget target = ShareTarget.NONE;
+  private final AssignmentPace pace = new AssignmentPace();
   private boolean closed;
 
   ShareGroup(String id, ShareGroups rules) {
@@ -103,14 +108,25 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
 
   /** Null if the group can read these topics in addition to its own. */
   public @Nullable Refusal checkRoomFor(Collection<String> names, MetadataImage image) {
+    return checkRoomFor(names, image, GroupConfig.DEFAULT.maxRecordBytes());
+  }
+
+  /** The same with the current limit of a record. */
+  @Internal
+  public @Nullable Refusal checkRoomFor(
+      Collection<String> names, MetadataImage image, int maxRecordBytes) {
+    if (topics.keySet().containsAll(names)) {
+      return null;
+    }
     Set<String> all = subscribedTopics(image);
     all.addAll(topics.keySet());
     all.addAll(names);
-    return all.size() <= MAX_TOPICS
+    long bytes = all.stream().mapToLong(name -> TOPIC_BYTES + name.length()).sum();
+    return bytes <= maxRecordBytes
         ? null
         : new Refusal(
             ErrorCode.INVALID_REQUEST,
-            "The group would have " + all.size() + " topics, the limit is " + MAX_TOPICS + ".");
+            RequestBounds.tooLarge("The group's " + all.size() + " topics", bytes, maxRecordBytes));
   }
 
   /** Stores topics, and the group itself if it is new. */
@@ -139,7 +155,7 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
   @Override
   public Set<String> subscribedTopics(MetadataImage image) {
     Set<String> all = new TreeSet<>();
-    members().values().forEach(member -> all.addAll(member.topics()));
+    members().values().stream().map(ShareMemberValue::topics).distinct().forEach(all::addAll);
     return all;
   }
 
@@ -171,6 +187,10 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
 
   void setTarget(ShareTarget target) {
     this.target = target;
+  }
+
+  AssignmentPace pace() {
+    return pace;
   }
 
   int epoch() {

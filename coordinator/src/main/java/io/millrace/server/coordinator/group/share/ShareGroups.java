@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.share;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * is in {@link ShareGroup}. Stateless.
  *
  * <p>The response to a member's first heartbeat already has its partitions: their leaders create
- * the share partitions at the first fetch.
+ * the share partitions at the first fetch. Only in a large group that changes quickly does a member
+ * wait for the next assignment.
  */
 public final class ShareGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ShareGroups.class);
@@ -53,6 +55,12 @@ public final class ShareGroups {
     this.presence = presence;
   }
 
+  /** The current limit of a record. */
+  @Internal
+  public int recordLimit(CoordinatorTurn<GroupRecord> turn) {
+    return turn.recordLimit(config.maxRecordBytes());
+  }
+
   public ShareGroup create(String id) {
     return new ShareGroup(id, this);
   }
@@ -62,6 +70,12 @@ public final class ShareGroups {
    * valid.
    */
   public @Nullable String problem(ShareGroupHeartbeatRequest request) {
+    return problem(request, config.maxRecordBytes());
+  }
+
+  /** The same with the current limit of a record. */
+  @Internal
+  public @Nullable String problem(ShareGroupHeartbeatRequest request, int maxRecordBytes) {
     List<String> topics = request.subscribedTopicNames();
     String rack = request.rackId();
     if (request.groupId().isBlank()) {
@@ -83,7 +97,7 @@ public final class ShareGroups {
     if (request.memberEpoch() == 0 && (topics == null || topics.isEmpty())) {
       return "SubscribedTopicNames can't be empty when joining.";
     }
-    return RequestBounds.problemOfSubscription(topics, config.maxRecordBytes());
+    return RequestBounds.problemOfSubscription(topics, maxRecordBytes);
   }
 
   /** Handles a request that has no {@link #problem}. */
@@ -106,16 +120,18 @@ public final class ShareGroups {
 
     storeMember(turn, group, client, request);
     assignIfDue(turn, group);
-    PartitionSet assigned = group.target().of(memberId);
-    if (group.epoch(memberId) != group.epoch()) {
+    // A member that is newer than the target has the epoch in which it joined, and no partitions.
+    ShareTarget target = group.target();
+    int before = group.epoch(memberId);
+    int epoch = before == 0 ? group.epoch() : Math.max(before, target.epoch());
+    PartitionSet assigned = epoch == target.epoch() ? target.of(memberId) : PartitionSet.EMPTY;
+    if (before != epoch) {
       turn.append(
           new ShareCurrentRecord(
-              group.id(),
-              memberId,
-              new ShareCurrentValue(group.epoch(), request.memberEpoch(), assigned)));
+              group.id(), memberId, new ShareCurrentValue(epoch, request.memberEpoch(), assigned)));
     }
     // After an error, a client sends all fields and expects all fields.
-    if (request.memberEpoch() != group.epoch() || request.subscribedTopicNames() != null) {
+    if (request.memberEpoch() != epoch || request.subscribedTopicNames() != null) {
       response.assignment(ShareResponses.assignment(assigned));
     }
 
@@ -133,7 +149,7 @@ public final class ShareGroups {
         client,
         new Presence.Sender(group.id(), memberId, false, settings.sessionTimeoutMs()),
         intervalMs);
-    return response.memberEpoch(group.epoch()).heartbeatIntervalMs(intervalMs).build();
+    return response.memberEpoch(epoch).heartbeatIntervalMs(intervalMs).build();
   }
 
   private @Nullable Refusal check(
@@ -156,7 +172,7 @@ public final class ShareGroups {
     List<String> topics = request.subscribedTopicNames();
     return refusal != null || topics == null || request.memberEpoch() == LEAVE
         ? refusal
-        : group.checkRoomFor(topics, turn.image());
+        : group.checkRoomFor(topics, turn.image(), recordLimit(turn));
   }
 
   /** A heartbeat contains only the fields that have changed. */
@@ -185,6 +201,9 @@ public final class ShareGroups {
   }
 
   private static void assignIfDue(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {
+    if (group.pace().mustWait(turn.nowMillis())) {
+      return;
+    }
     TopicsImage all = turn.image().topics();
     boolean isCurrent = group.target().epoch() == group.epoch();
     if (isCurrent
@@ -208,6 +227,14 @@ public final class ShareGroups {
     }
     group.addTopics(turn, topics);
     group.setTarget(ShareTarget.compute(group, topics));
+    group
+        .pace()
+        .charge(
+            turn.nowMillis(),
+            group.size()
+                + topics.stream()
+                    .mapToLong(topic -> (long) group.size() + topic.partitions().size())
+                    .sum());
     LOG.info(
         "share group has a new assignment group={} epoch={} members={}",
         group.id(),

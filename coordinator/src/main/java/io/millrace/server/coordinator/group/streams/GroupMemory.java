@@ -1,7 +1,6 @@
 package io.millrace.server.coordinator.group.streams;
 
 import io.millrace.concurrent.ConfinedTo;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.TopologyDescription;
@@ -9,6 +8,7 @@ import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Topology;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("the shard's loop")
 final class GroupMemory {
-  private @Nullable TopicsImage topics;
+  private final Map<Uuid, String> inputNames = new HashMap<>();
   private @Nullable TopologyPlan plan;
   private boolean delayed;
   private long assignableMillis;
@@ -75,7 +75,12 @@ final class GroupMemory {
 
   /** Recomputes the plan. */
   void update(Topology topology, TopicsImage newTopics) {
-    topics = newTopics;
+    inputNames.clear();
+    topology.subtopologies().stream()
+        .flatMap(TopologyPlan::inputs)
+        .map(newTopics::topic)
+        .filter(Objects::nonNull)
+        .forEach(topic -> inputNames.put(topic.id(), topic.name()));
     plan = TopologyPlan.of(topology, newTopics);
   }
 
@@ -88,10 +93,9 @@ final class GroupMemory {
     return plan != null && plan.isReady();
   }
 
-  /** The name of a topic that existed when the plan was computed, or null. */
+  /** The name of an input topic that existed when the plan was computed, or null. */
   @Nullable String name(Uuid topicId) {
-    TopicImage topic = topics == null ? null : topics.topic(topicId);
-    return topic == null ? null : topic.name();
+    return inputNames.get(topicId);
   }
 
   /** Delays the next assignment, at least until then. */

@@ -142,7 +142,7 @@ final class StreamsChecks {
     ByteBuffer stored = CODEC.encode(new TopologyRecord("", topology)).value();
     return stored == null || stored.remaining() <= maxRecordBytes
         ? null
-        : "The topology takes " + stored.remaining() + " bytes, limit " + maxRecordBytes;
+        : RequestBounds.tooLarge("The topology", stored.remaining(), maxRecordBytes);
   }
 
   private static @Nullable String problemOf(Subtopology subtopology) {

@@ -58,6 +58,7 @@ final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements Witho
   /** The member that has each task active, or has not yet confirmed its revocation. */
   private final Map<Task, String> activeIn = new HashMap<>();
 
+  private final Map<String, Set<String>> membersByProcess = new HashMap<>();
   private final GroupMemory memory = new GroupMemory();
 
   StreamsGroup(String id, StreamsGroups rules) {
@@ -88,7 +89,7 @@ final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements Witho
     } else if (record instanceof TopologyRecord described) {
       topology = described.value();
     } else if (record instanceof StreamsMemberRecord member) {
-      putMember(member.memberId(), member.value());
+      replayMember(member.memberId(), member.value());
     } else if (record instanceof StreamsTargetRecord target) {
       if (target.value() == null) {
         targets.remove(target.memberId());
@@ -99,6 +100,18 @@ final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements Witho
       replayCurrent(member.memberId(), member.value());
     }
     return true;
+  }
+
+  private void replayMember(String memberId, @Nullable StreamsMemberValue value) {
+    StreamsMemberValue before = members().get(memberId);
+    if (before != null) {
+      membersByProcess.computeIfPresent(
+          before.processId(), (process, ids) -> ids.remove(memberId) && ids.isEmpty() ? null : ids);
+    }
+    if (value != null) {
+      membersByProcess.computeIfAbsent(value.processId(), first -> new TreeSet<>()).add(memberId);
+    }
+    putMember(memberId, value);
   }
 
   private void replayCurrent(String memberId, @Nullable StreamsCurrentValue value) {
@@ -156,23 +169,24 @@ final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements Witho
     return memory;
   }
 
+  /** The ids of a process's members; a copy. */
+  List<String> membersOf(@Nullable String processId) {
+    return List.copyOf(membersByProcess.getOrDefault(processId, Set.of()));
+  }
+
   /** The other members' tasks that restrict this member's assignment. */
   TaskReconciliation.Others others(String memberId) {
     StreamsMemberValue self = members().get(memberId);
     Set<Task> inProcess = new TreeSet<>();
-    members()
-        .forEach(
-            (id, member) -> {
-              if (self != null
-                  && !id.equals(memberId)
-                  && member.processId().equals(self.processId())) {
-                StreamsCurrentValue tasks = current(id);
-                inProcess.addAll(tasks.active().keySet());
-                inProcess.addAll(tasks.standby());
-                inProcess.addAll(tasks.revokingActive().keySet());
-                inProcess.addAll(tasks.revokingStandby());
-              }
-            });
+    for (String id : membersOf(self == null ? null : self.processId())) {
+      if (!id.equals(memberId)) {
+        StreamsCurrentValue tasks = current(id);
+        inProcess.addAll(tasks.active().keySet());
+        inProcess.addAll(tasks.standby());
+        inProcess.addAll(tasks.revokingActive().keySet());
+        inProcess.addAll(tasks.revokingStandby());
+      }
+    }
     return new TaskReconciliation.Others() {
       @Override
       public boolean leaveActive(Task task) {

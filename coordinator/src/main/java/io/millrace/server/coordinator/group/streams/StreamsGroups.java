@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.streams;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
@@ -31,7 +32,6 @@ import io.millrace.server.coordinator.group.record.StreamsGroupRecord.TopologyRe
 import io.millrace.server.coordinator.group.record.Tasks;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -81,7 +81,14 @@ public final class StreamsGroups {
    * valid.
    */
   public @Nullable StreamsHeartbeat checkRequest(StreamsGroupHeartbeatRequest request) {
-    Refusal refusal = StreamsChecks.check(request, config.maxRecordBytes());
+    return checkRequest(request, config.maxRecordBytes());
+  }
+
+  /** The same with the current limit of a record. */
+  @Internal
+  public @Nullable StreamsHeartbeat checkRequest(
+      StreamsGroupHeartbeatRequest request, int maxRecordBytes) {
+    Refusal refusal = StreamsChecks.check(request, maxRecordBytes);
     return refusal == null ? null : StreamsHeartbeat.failed(refusal.error(), refusal.message());
   }
 
@@ -215,10 +222,8 @@ public final class StreamsGroups {
       return null;
     }
     // A process has only one topology, so it must have restarted with a new one.
-    for (Map.Entry<String, StreamsMemberValue> member : List.copyOf(group.members().entrySet())) {
-      if (member.getValue().processId().equals(request.processId())) {
-        remove(turn, group, member.getKey(), "its process has restarted");
-      }
+    for (String memberId : group.membersOf(request.processId())) {
+      remove(turn, group, memberId, "its process has restarted");
     }
     if (known != null && wanted.epoch() >= known.epoch() && hasStopped(group)) {
       List.copyOf(group.members().keySet())
@@ -325,14 +330,13 @@ public final class StreamsGroups {
       GroupClient client,
       StreamsGroupHeartbeatRequest request) {
     Tasks target = null;
-    for (Map.Entry<String, StreamsMemberValue> other : List.copyOf(group.members().entrySet())) {
-      StreamsMemberValue member = other.getValue();
-      if (!other.getKey().equals(request.memberId())
+    for (String other : group.membersOf(request.processId())) {
+      StreamsMemberValue member = Objects.requireNonNull(group.members().get(other));
+      if (!other.equals(request.memberId())
           && member.instanceId() == null
-          && member.processId().equals(request.processId())
           && member.clientId().equals(client.clientId())) {
-        target = group.target(other.getKey());
-        remove(turn, group, other.getKey(), "its process has restarted");
+        target = group.target(other);
+        remove(turn, group, other, "its process has restarted");
       }
     }
     return target;

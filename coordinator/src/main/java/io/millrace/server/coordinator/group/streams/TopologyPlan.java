@@ -303,7 +303,11 @@ record TopologyPlan(
       }
       return all <= MAX_TASKS
           ? null
-          : "The topology has " + all + " tasks, limit " + MAX_TASKS + " in a streams group";
+          : "The topology has "
+              + all
+              + " tasks, limit "
+              + MAX_TASKS
+              + " in a streams group. Run the application with group.protocol=classic.";
     }
 
     private int taskCount(Subtopology subtopology) {
