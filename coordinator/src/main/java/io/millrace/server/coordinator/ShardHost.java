@@ -5,6 +5,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorLog.Chunk;
 import io.millrace.server.coordinator.CoordinatorResult.Delivery;
@@ -49,7 +50,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private static final long MEMORY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A shard rejects requests while more than this waits in all shards of its coordinator. */
-  private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 16;
+  private static final long MAX_WAITING_BYTES = MemoryShare.COORDINATOR_WRITES.bytes();
 
   /** Unless it has less than this itself, so that a stuck shard does not stop the others. */
   private static final long GUARANTEED_WAITING_BYTES = MAX_WAITING_BYTES / 128;
