@@ -110,34 +110,41 @@ public final class TopicAutoCreator {
     Allowance quota = client == null ? Allowance.UNLIMITED : client.peer().allowance();
     Map<String, ErrorCode> failures = new ConcurrentHashMap<>();
     List<String> all = List.copyOf(names);
-    CompletableFuture<Void> done = CompletableFuture.allOf();
+    CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
     for (int from = 0; from < all.size(); from += TOPICS_AT_ONCE) {
       List<String> part = all.subList(from, Math.min(all.size(), from + TOPICS_AT_ONCE));
-      boolean isFirst = from == 0;
-      // A client that has gone needs no more topics, and no answer.
       done =
           done.thenCompose(
-              before ->
-                  isFirst || client == null || client.peer().isOpen()
-                      ? createAll(part, client, quota, failures)
-                      : CompletableFuture.allOf());
+              goOn -> {
+                if (goOn) {
+                  return createAll(part, client, quota, failures);
+                }
+                part.forEach(name -> failures.put(name, ErrorCode.LEADER_NOT_AVAILABLE));
+                return CompletableFuture.completedFuture(false);
+              });
     }
     return done.thenCompose(created -> settled.get()).thenApply(ready -> failures);
   }
 
-  private CompletableFuture<Void> createAll(
+  /**
+   * Completes with whether to try more topics. Without a controller, each part would wait for its
+   * own timeout, and the client would give up before it learns about the topics that exist.
+   */
+  private CompletableFuture<Boolean> createAll(
       List<String> names,
       @Nullable RequestContext client,
       Allowance quota,
       Map<String, ErrorCode> failures) {
     return Futures.all(names, name -> createOne(name, Map.of(), client, quota))
-        .thenAccept(
+        .thenApply(
             errors -> {
               for (int i = 0; i < names.size(); i++) {
                 if (errors.get(i) != ErrorCode.NONE) {
                   failures.put(names.get(i), errors.get(i));
                 }
               }
+              return !errors.stream().allMatch(ErrorCode.LEADER_NOT_AVAILABLE::equals)
+                  && (client == null || client.peer().isOpen());
             });
   }
 
