@@ -101,8 +101,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /** The memory for requests has room again. */
     REQUEST_MEMORY,
+
     /** Other connections have made room for the produce request that had to wait. */
     APPEND_ROOM,
+
+    /** A timer checks whether the produce requests in progress get answers. */
+    APPEND_CHECK,
 
     /** A timer retries the frame that had to wait for the memory for responses. */
     RESPONSE_MEMORY,
@@ -285,6 +289,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     slot.byFollower = ApiMetrics.isByFollower(decoded.request());
     barriers.began(slot, decoded);
     appends.begin(slot, decoded.request());
+    watchAppends(ctx);
     slot.allowance = allowanceOf(context, decoded.request());
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
@@ -300,6 +305,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         .whenComplete((reply, failure) -> onAnswer(ctx, slot, reply, failure))
         .exceptionally(TaskFailures::reportIfBug);
     applyBackPressure(ctx);
+  }
+
+  private void watchAppends(ChannelHandlerContext ctx) {
+    if (appends.isCharged() && pending.add(Callback.APPEND_CHECK)) {
+      ctx.executor()
+          .schedule(
+              () -> {
+                pending.remove(Callback.APPEND_CHECK);
+                appends.releaseIfStalled();
+                watchAppends(ctx);
+              },
+              PendingAppends.STALL_SECONDS,
+              TimeUnit.SECONDS);
+    }
   }
 
   private Allowance allowanceOf(RequestContext context, RequestMessage request) {

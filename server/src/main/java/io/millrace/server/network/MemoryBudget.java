@@ -27,8 +27,8 @@ final class MemoryBudget {
     return used.get() >= limit;
   }
 
-  boolean isHalfUsed() {
-    return used.get() >= limit / 2;
+  boolean isHalfUsedWith(long more) {
+    return used.get() + more >= limit / 2;
   }
 
   /** Whether a connection waits for memory. */

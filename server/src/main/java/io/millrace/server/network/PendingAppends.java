@@ -14,17 +14,28 @@ import io.millrace.server.network.ResponseSequencer.Slot;
  *
  * <p>Above half of the node's limit, a connection has one request for several partitions at a time,
  * so one client cannot lock out the others. At the limit, only small requests begin.
+ *
+ * <p>A connection that gets no answers waits for a hung disk or a lost follower. Its partitions
+ * then count only against itself, so that producers to healthy partitions continue.
  */
 @ConfinedTo("the connection's event loop")
 final class PendingAppends {
   /** At most a quarter of what the queue of an append loop holds. */
   static final long MAX_PARTITIONS = MemoryShare.heapBytes() / (8 << 10);
 
+  /** The time between calls of {@link #releaseIfStalled}. */
+  static final int STALL_SECONDS = 2;
+
   /** Room for about 50 batches. */
   private static final int SMALL_REQUEST_BYTES = 4 << 10;
 
   private final MemoryBudget node;
   private long partitions;
+
+  /** The part of {@link #partitions} that the node counts. */
+  private long charged;
+
+  private boolean answeredSinceCheck;
 
   /**
    * @param node counts the partitions of all connections
@@ -40,7 +51,19 @@ final class PendingAppends {
   boolean mayBegin(int requestBytes) {
     return isEmpty()
         ? requestBytes <= SMALL_REQUEST_BYTES || !node.isExhausted()
-        : !node.isHalfUsed();
+        : !node.isHalfUsedWith(partitions - charged);
+  }
+
+  boolean isCharged() {
+    return charged > 0;
+  }
+
+  /** Gives the node its room back if no request was answered since the previous call. */
+  void releaseIfStalled() {
+    if (!answeredSinceCheck) {
+      reduceChargeTo(0);
+    }
+    answeredSinceCheck = false;
   }
 
   /** Runs the task, on any thread, when the requests of other connections have made room. */
@@ -58,6 +81,7 @@ final class PendingAppends {
       if (count > 1) { // otherwise the limits on the number of requests are enough
         slot.appends = count;
         partitions += count;
+        charged += count;
         node.take(count);
       }
     }
@@ -72,7 +96,16 @@ final class PendingAppends {
     if (count > 0) {
       slot.appends = 0;
       partitions -= count;
-      node.giveBack(count);
+      answeredSinceCheck = true;
+      reduceChargeTo(partitions);
+    }
+  }
+
+  private void reduceChargeTo(long most) {
+    long excess = charged - most;
+    if (excess > 0) {
+      charged = most;
+      node.giveBack(excess);
     }
   }
 }

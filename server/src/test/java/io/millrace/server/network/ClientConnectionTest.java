@@ -517,6 +517,8 @@ class ClientConnectionTest {
     budget = new MemoryBudget(1 << 20);
     EmbeddedChannel first = connect();
     EmbeddedChannel second = connect();
+    first.freezeTime();
+    second.freezeTime();
     first.writeInbound(produce(5_000));
 
     second.writeInbound(produce(1_000));
@@ -529,6 +531,30 @@ class ClientConnectionTest {
 
     answers.get(0).complete(Reply.NONE);
     assertThat(memory.appends().used()).isEqualTo(1_000);
+  }
+
+  @Test
+  void producesThatGetNoAnswer_soonHoldBackOnlyTheirOwnConnection() {
+    budget = new MemoryBudget(1 << 20);
+    EmbeddedChannel stuck = connect();
+    EmbeddedChannel healthy = connect();
+    stuck.freezeTime();
+    healthy.freezeTime();
+    stuck.writeInbound(produce(5_000));
+    healthy.writeInbound(produce(1_000));
+    assertThat(answers).hasSize(1);
+
+    stuck.advanceTimeBy(PendingAppends.STALL_SECONDS, TimeUnit.SECONDS);
+    stuck.runPendingTasks();
+    healthy.runPendingTasks();
+    assertThat(answers).hasSize(2);
+
+    stuck.writeInbound(produce(500));
+    assertThat(answers).hasSize(2);
+
+    answers.get(0).complete(Reply.NONE);
+    stuck.runPendingTasks();
+    assertThat(memory.appends().used()).isEqualTo(1_500);
   }
 
   private static ByteBuf beginOf(int length, int arrived) {
