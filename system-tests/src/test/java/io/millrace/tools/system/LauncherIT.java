@@ -115,6 +115,7 @@ final class LauncherIT {
     "node start, 256000, slice/memory.max, '', 1024m",
     "node start, 256000, memory/old/memory.limit_in_bytes, '', 1024m",
     "node start --from-env, 256000, memory.max, '', 3200m",
+    "node start --from-env, 256000, slice/memory.max, '', 1024m",
     "node start, 256000, '', MILLRACE_HEAP=3g, 3g",
     "node start, 2000, '', MILLRACE_MIN_HEAP_MB=1024, 1024m",
     "quickstart, 256000, '', '', 512m"
