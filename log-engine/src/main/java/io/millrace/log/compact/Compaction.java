@@ -254,8 +254,8 @@ public final class Compaction {
       return true;
     }
     if (!latest.hasRoomFor(batch.recordCount())) {
-      if (latest.size() == 0) {
-        throw new CorruptRecordsException(
+      if (latest.size() == 0) { // tried again later, when the heap may have more room
+        throw new IllegalStateException(
             "batch at offset "
                 + batch.baseOffset()
                 + " has "

@@ -34,11 +34,6 @@ final class CleanerBudget {
     return Math.max(MIN_MEMORY, bytes / Math.max(1, config.activeThreads().getAsInt()));
   }
 
-  /** Whether cleanings get less than the configured memory for now. */
-  boolean isShortOfMemory() {
-    return config.room().getAsLong() < config.dedupeBufferBytes();
-  }
-
   boolean takeMemory(long bytes) {
     while (true) {
       long left = memoryLeft.get();

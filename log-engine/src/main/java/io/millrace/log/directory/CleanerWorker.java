@@ -495,8 +495,7 @@ final class CleanerWorker {
     if (!input.log().isServing() || !input.log().isUnchanged(input)) {
       return;
     }
-    // A batch with too many keys fails like a damaged one, but may fit once the heap has room.
-    boolean forever = cause instanceof CorruptRecordsException && !cleaner.budget.isShortOfMemory();
+    boolean forever = cause instanceof CorruptRecordsException;
     long until = forever ? Long.MAX_VALUE : cleaner.clock.wallMillis() + RETRY_MS;
     if (input.log().markUncleanable(String.valueOf(cause.getMessage()), until)) {
       LOG.warn(
