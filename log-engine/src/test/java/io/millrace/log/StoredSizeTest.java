@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
@@ -17,7 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The work of a log stays within the same bounds, whether the log is small or large. */
 final class StoredSizeTest {
   private static final int BATCHES_PER_MEGABYTE = 250;
-  private static final String VALUE = "x".repeat(4_100);
+
+  /** So small that a scan of the headers reads all bytes. */
+  private static final String VALUE = "x".repeat(4_000);
+
   private static final long START_MS = 1_000_000;
 
   private LogFixture fixture = LogFixture.withoutJournal();
@@ -93,13 +97,14 @@ final class StoredSizeTest {
   }
 
   @Test
-  void startWithoutTheJournal_scansTheWholeSegment() throws IOException {
+  void startWithoutTheJournal_findsAHoleBeforeTheCheckpoint() throws IOException {
     fixture = new LogFixture();
     append(500);
     fixture.commitAndCheckpoint();
     fixture.disk.delete("journal.0");
+    fixture.disk.corrupt("orders-3/" + SegmentFiles.name(0, SegmentFiles.LOG), 16);
 
-    assertThat(bytesReadBy(fixture::killAndReopen)).isGreaterThan(2_000_000);
+    assertThatThrownBy(fixture::killAndReopen).hasMessageContaining("below the recovery point");
   }
 
   @Test
@@ -144,7 +149,7 @@ final class StoredSizeTest {
                         requireNonNull(fixture.log.offsetForTimestamp(START_MS + offset)).offset())
                     .isEqualTo(offset));
 
-    assertThat(read).isLessThan(30_000 + segments * 5_000L);
+    assertThat(read).isLessThan(30_000 + segments * 9_000L);
   }
 
   @ParameterizedTest

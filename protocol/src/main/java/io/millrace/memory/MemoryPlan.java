@@ -23,8 +23,8 @@ public record MemoryPlan(
   /** Readers that are further behind than this are served well by the page cache. */
   public static final long MAX_TAIL_BYTES_PER_DISK = 64 * MIB;
 
-  /** One cache for the JVM, on the heap. */
-  public static final long INDEX_CACHE_BYTES = 4 * MIB;
+  /** For the index pages that reads are using, and the checkpoints that wait to be written. */
+  private static final long INDEX_WORK_BYTES = 4 * MIB;
 
   public static final long QUORUM_WRITE_BUFFER_BYTES = 5 * MIB;
 
@@ -38,10 +38,10 @@ public record MemoryPlan(
 
   /**
    * The journal's frame, the JDK's buffer for each of the directory's 19 threads, and a buffer to
-   * verify batches for the readers and the append loop.
+   * verify batches for the readers, the scrubber and the threads that open the logs.
    */
   private static final long DIRECT_PER_DISK =
-      MIB + 20L * HeapTransfers.MAX_BYTES + 6 * (128L << 10);
+      MIB + 20L * HeapTransfers.MAX_BYTES + 12 * (64L << 10);
 
   /** The same buffers for the threads of the network, the cleaner and the object store. */
   private static final long DIRECT_OF_OTHER_THREADS = 8 * MIB;
@@ -62,7 +62,7 @@ public record MemoryPlan(
   /** The heap that the state cannot have. */
   long fixedHeap() {
     return IDLE_HEAP
-        + INDEX_CACHE_BYTES
+        + INDEX_WORK_BYTES
         + disks * HEAP_PER_DISK
         + arenas(heap, processors) * ARENA_BYTES
         + remoteCache

@@ -38,6 +38,8 @@ public final class BatchScanner {
 
   /** Moves to the next batch; false at the limit and where the bytes are not a batch. */
   public boolean next() throws IOException {
+    // After a large batch, reading ahead would copy records and find hardly any further header.
+    int wanted = size < READ_AHEAD / 2 ? READ_AHEAD : RecordBatch.HEADER_SIZE;
     position += size;
     size = 0;
     if (limit - position < RecordBatch.HEADER_SIZE) {
@@ -45,7 +47,7 @@ public final class BatchScanner {
     }
     if (position < windowPosition
         || position + RecordBatch.HEADER_SIZE > windowPosition + window.limit()) {
-      window.clear().limit((int) Math.min(READ_AHEAD, limit - position));
+      window.clear().limit((int) Math.min(wanted, limit - position));
       int read = file.read(window, position, RecordBatch.HEADER_SIZE);
       window.limit(read);
       windowPosition = position;

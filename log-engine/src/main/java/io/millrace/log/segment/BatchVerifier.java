@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchVerifier {
 
-  private static final int BUFFER_BYTES = 128 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
   private static final int CRC_POSITION = 17;
   private static final int CRC_START = 21;
 
