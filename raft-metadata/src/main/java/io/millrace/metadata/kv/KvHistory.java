@@ -18,6 +18,10 @@ final class KvHistory {
 
   static final long MAX_BYTES = MemoryShare.METADATA_HISTORY.bytes();
 
+  // The objects around the content take more heap than most keys and values.
+  private static final int DELTA_BYTES = 200;
+  private static final int KEY_BYTES = 130;
+
   private final int limit;
   private final Deque<KvDelta> deltas = new ArrayDeque<>();
   private long bytes;
@@ -37,11 +41,16 @@ final class KvHistory {
   void add(KvDelta delta) {
     assert delta.getRevision() == lastRevision + 1 : delta.getRevision() + " after " + lastRevision;
     deltas.addLast(delta);
-    bytes += delta.getSerializedSize();
+    bytes += heapOf(delta);
     lastRevision = delta.getRevision();
     while (deltas.size() > limit || (bytes > MAX_BYTES && deltas.size() > 1)) {
-      bytes -= deltas.removeFirst().getSerializedSize();
+      bytes -= heapOf(deltas.removeFirst());
     }
+  }
+
+  private static long heapOf(KvDelta delta) {
+    long keys = (long) delta.getPutsCount() + delta.getDeletesCount();
+    return DELTA_BYTES + KEY_BYTES * keys + delta.getSerializedSize();
   }
 
   /**

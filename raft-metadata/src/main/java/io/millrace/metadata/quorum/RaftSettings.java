@@ -63,8 +63,9 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setForceSyncNum(properties, StorageGuard.FLUSH_GROUP);
     // Otherwise each commit writes a second entry.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // The open segment and the cached ones are on the heap.
-    long segmentBytes = MemoryShare.QUORUM_LOG.bytes() / 2;
+    // The open segment and the cached ones are on the heap, where small entries take
+    // several times their size. An entry may be larger than a segment.
+    long segmentBytes = MemoryShare.QUORUM_LOG.bytes() / 16;
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(
