@@ -39,6 +39,8 @@ public record Millrace(String name, Path launcher, Map<String, String> overrides
     var process = new ProcessBuilder(launcher.toString());
     process.command().addAll(arguments);
     process.environment().put("MILLRACE_NO_BUILD", "1");
+    // The default follows the machine, which several nodes share here.
+    process.environment().putIfAbsent("MILLRACE_HEAP", "512m");
     return process;
   }
 }
