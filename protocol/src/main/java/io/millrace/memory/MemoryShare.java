@@ -27,6 +27,8 @@ public enum MemoryShare {
   TAILS(Kind.PLANNED, 1 / 8.0),
 
   LARGEST_READ(Kind.WORK, 0.6),
+  /** A snapshot or checkpoint that is read in one piece. Its content takes as much again. */
+  WHOLE_FILE(Kind.WORK, 0.5, 256),
   RECOMPRESSED_BATCHES(Kind.WORK, 1 / 8.0),
   LEGACY_MESSAGES(Kind.WORK, 1 / 16.0),
   COORDINATOR_WRITES(Kind.WORK, 1 / 16.0),

@@ -9,7 +9,7 @@ import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -175,8 +175,10 @@ public final class SegmentCheckpoint {
   }
 
   private static boolean hasValidChecksum(byte[] bytes) {
-    ByteBuffer copy = ByteBuffer.wrap(bytes.clone()).position(bytes.length - Integer.BYTES);
-    return Arrays.equals(bytes, IndexFiles.withChecksum(copy));
+    int end = bytes.length - Integer.BYTES;
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, end);
+    return ByteBuffer.wrap(bytes).getInt(end) == (int) crc.getValue();
   }
 
   private static byte[] nextPart(ByteBuffer in) {

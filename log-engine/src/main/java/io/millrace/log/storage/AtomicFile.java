@@ -1,5 +1,6 @@
 package io.millrace.log.storage;
 
+import io.millrace.memory.MemoryShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -15,7 +16,7 @@ public final class AtomicFile {
   /** The suffix of a replacement that is being written; leftovers are ignored. */
   public static final String TEMPORARY_SUFFIX = ".tmp";
 
-  private static final int MAX_BYTES = 256 << 20;
+  private static final long MAX_BYTES = MemoryShare.WHOLE_FILE.bytes();
 
   private AtomicFile() {}
 
