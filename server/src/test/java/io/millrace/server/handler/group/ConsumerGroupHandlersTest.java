@@ -54,7 +54,7 @@ class ConsumerGroupHandlersTest extends GroupApiFixture {
 
   @Test
   void invalidHeartbeat_isRejected() {
-    List<String> manyTopics = IntStream.range(0, 50_000).mapToObj(i -> "topic-" + i).toList();
+    List<String> manyTopics = IntStream.range(0, 99_000).mapToObj(i -> "topic-" + i).toList();
     for (ConsumerGroupHeartbeatRequest.Builder nonsense :
         List.of(
             first("m").groupId(" "),
