@@ -77,7 +77,7 @@ final class PipelineFaults {
 
   /** Sometimes deletes a topic by mistake. */
   void threatenTopic(Uuid topicId) {
-    if (enabled && random.nextInt(20) == 0) {
+    if (enabled && random.nextInt(8) == 0) {
       cluster.note("delete topic " + topicId);
       cluster.ask(new DeleteTopics(List.of(TopicRef.of(topicId)), GRACE));
     }
