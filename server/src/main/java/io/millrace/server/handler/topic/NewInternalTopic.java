@@ -89,6 +89,8 @@ final class NewInternalTopic {
     configs.put(TopicConfigs.TIMESTAMP_TYPE.name(), "CreateTime");
     if (config.name().equals(ShareCoordinator.TOPIC)) {
       configs.putAll(InternalTopics.SHARE_STATE_CONFIGS);
+      // The log is trimmed by its size, so a short log.roll.ms would pile up tiny segments.
+      configs.put(TopicConfigs.SEGMENT_MS.name(), TopicConfigs.SEGMENT_MS.defaultText());
     } else if (config.name().equals(SchemaTopic.NAME)) {
       configs.putAll(SchemaTopic.CONFIGS);
     }
