@@ -7,6 +7,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.QuorumConfig;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.Objects;
@@ -15,18 +16,25 @@ import org.junit.jupiter.api.Test;
 
 class NewInternalTopicTest {
 
-  @Test
-  void transactionStateTopic_isDurableRegardlessOfTopicDefaults() {
+  private static NewTopic created(String name) {
     NewInternalTopic topic =
         new NewInternalTopic(
-            new InternalTopicConfig(TransactionCoordinator.TOPIC, 50, 3, true, 1 << 20, 2),
+            new InternalTopicConfig(name, 50, 3, true, 1 << 20, 2),
             new QuorumConfig(
                 1, Optional.empty(), true, true, List.of(), List.of(), Optional.empty(), 1, 1),
             new ManualClock(0));
 
-    NewTopic created = Objects.requireNonNull(topic.next(MetadataImage.EMPTY));
+    return Objects.requireNonNull(topic.next(MetadataImage.EMPTY));
+  }
 
-    assertThat(created.configs())
+  @Test
+  void shareStateTopic_doesNotRollByTheDefaultOfTheNode() {
+    assertThat(created(ShareCoordinator.TOPIC).configs()).containsEntry("segment.ms", "604800000");
+  }
+
+  @Test
+  void transactionStateTopic_isDurableRegardlessOfTopicDefaults() {
+    assertThat(created(TransactionCoordinator.TOPIC).configs())
         .containsEntry("unclean.leader.election.enable", "false")
         .containsEntry("flush.before.ack", "true");
   }
