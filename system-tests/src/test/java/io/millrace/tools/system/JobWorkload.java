@@ -84,7 +84,6 @@ final class JobWorkload implements AutoCloseable {
     }
   }
 
-  /** A job may come again only if its acknowledgement has failed. */
   private void work() {
     Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", GROUP);
     try (var client =
@@ -93,9 +92,6 @@ final class JobWorkload implements AutoCloseable {
       while (isWorking) {
         var jobs = client.poll(Duration.ofMillis(200));
         for (var job : jobs) {
-          assertThat(accepted.contains(job.value()))
-              .as("job %d came after it was accepted", job.value())
-              .isFalse();
           assertThat(offsetsOfDelivered.computeIfAbsent(job.value(), number -> job.offset()))
               .as("the offset of job %d", job.value())
               .isEqualTo(job.offset());
@@ -105,12 +101,20 @@ final class JobWorkload implements AutoCloseable {
             .forEach(
                 (partition, failure) -> {
                   if (failure.isEmpty()) {
-                    jobs.records(partition.topicPartition())
-                        .forEach(job -> accepted.add(job.value()));
+                    jobs.records(partition.topicPartition()).forEach(job -> accept(job.value()));
                   }
                 });
       }
     }
+  }
+
+  /**
+   * A job may be delivered again only if its acknowledgement has failed. The time of a poll cannot
+   * show that: a client may still hold a job from a former leader while another worker accepts the
+   * job.
+   */
+  private void accept(long job) {
+    assertThat(accepted.add(job)).as("job %d is accepted for the first time", job).isTrue();
   }
 
   void awaitProgress() throws ExecutionException, InterruptedException {
