@@ -92,7 +92,7 @@ public interface LogManager {
   CompletableFuture<Void> delete(TopicPartitionId id);
 
   /**
-   * Closes the log of a deleted topic and frees its name, but keeps its records, also across
+   * Sets the log of a deleted topic aside, which frees its name. The records stay, also across
    * restarts. {@link #getOrCreate} opens it again. The log must be out of service, or unused since
    * the start. Blocks on the disk; any thread.
    *
@@ -104,7 +104,7 @@ public interface LogManager {
 
   /** As {@link #keep}, for a log whose topic the metadata do not know. */
   @Internal
-  default void keepUnknown(TopicPartitionId id) {
+  default void setAsideAsUnknown(TopicPartitionId id) {
     keep(id);
   }
 
@@ -114,13 +114,13 @@ public interface LogManager {
     return Set.of();
   }
 
-  /** The closed logs of some topics. Can block on the disk; any thread. */
+  /** The set-aside logs of some topics. Can block on the disk; any thread. */
   @Internal
   default List<SetAsideLog> setAsideLogs(Predicate<Uuid> topics) {
     return List.of();
   }
 
-  /** All closed logs. */
+  /** All logs that were set aside. */
   @Internal
   default List<SetAsideLog> setAsideLogs() {
     return setAsideLogs(topicId -> true);
@@ -136,7 +136,7 @@ public interface LogManager {
   }
 
   /**
-   * Removes logs that {@link #keep} has kept. Blocks on the disk; any thread.
+   * Removes logs that were set aside. Blocks on the disk; any thread.
    *
    * @param obsolete chooses them by topic id and partition
    */
@@ -152,12 +152,12 @@ public interface LogManager {
 
   /** As {@link #keptEnds()}, for some topics, and with their superseded logs. */
   @Internal
-  default Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+  default Map<TopicPartitionId, EpochEnd> setAsideEnds(Predicate<Uuid> topics) {
     return Map.of();
   }
 
   /**
-   * Closes a log that is unused or kept since the start, and keeps it under a new topic id, so that
+   * Sets a log that has not been used since the start aside under a new topic id, so that
    * its partition can go on without it. Does nothing if there is no such log. Blocks on the disk;
    * any thread.
    *

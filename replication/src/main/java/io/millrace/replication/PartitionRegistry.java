@@ -1,5 +1,13 @@
 package io.millrace.replication;
 
+import io.millrace.recovery.ReplicaRule.Action;
+import io.millrace.replication.ReplicaState.AwaitingName;
+import io.millrace.replication.ReplicaState.Closing;
+import io.millrace.replication.ReplicaState.Damaged;
+import java.util.LinkedHashMap;
+import io.millrace.replication.ReplicaState.Moved;
+import io.millrace.replication.ReplicaState.Open;
+import io.millrace.replication.ReplicaState.Unopened;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -42,7 +50,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of this broker. Creates, updates and removes them according to the metadata, and
- * assigns followers to fetchers.
+ * assigns followers to fetchers. Each replica has one {@link ReplicaState}.
  *
  * <p>Images are applied in order on the registry's loop, which may wait for the disk. Nothing is
  * applied before an image shows this broker's current registration. An older image may name it
@@ -56,70 +64,17 @@ public final class PartitionRegistry implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
 
-  private record Key(Uuid topicId, int partition) {}
-
-  /**
-   * A log from before its replica was moved to other brokers.
-   *
-   * @param stopped completes when nothing uses the log any more
-   */
-  private record MovedLog(TopicPartitionId id, CompletableFuture<Void> stopped) {
-    static MovedLog unused(TopicPartitionId id) {
-      return new MovedLog(id, CompletableFuture.completedFuture(null));
-    }
-  }
-
-  private record Successor(TopicPartitionId id, boolean isNew) {}
-
-  /** When this broker first saw a leader epoch in the metadata. */
-  private record Leading(int leaderEpoch, long sinceNanos) {}
-
   private final ReplicaContext context;
   private final LogManager logs;
   private final EventLoop loop;
   private final FetcherPool fetchers;
-
-  /** Written on the registry's loop alone. */
-  private final ConcurrentHashMap<Key, ReplicatedPartition> partitions = new ConcurrentHashMap<>();
-
-  /** Replicas whose log could not be opened; answered as failed disks. */
-  private final Set<Key> broken = ConcurrentHashMap.newKeySet();
-
-  /**
-   * Broken replicas that are tried again because the process had too many open files, each with
-   * whether it is new here.
-   */
-  private final Map<TopicPartitionId, Boolean> lackDescriptors = new HashMap<>();
-
-  /**
-   * Damaged replicas that are the last in-sync one and cannot be opened. They stay offline until
-   * the topic allows unclean elections or another replica leads.
-   */
-  private final Set<Key> stranded = new HashSet<>();
-
-  /** Damaged replicas whose repair failed, so that each is logged once. It is tried again. */
-  private final Set<Key> failedRepairs = new HashSet<>();
-
-  /**
-   * Logs to delete, as soon as another broker has led the partition for a while. The replica may be
-   * back by then.
-   */
-  private final Map<Key, MovedLog> moved = new HashMap<>();
-
-  /** The directory names of deleted topics' logs that their roles may still write to. */
-  private final Set<String> namesInUse = new HashSet<>();
-
-  /** The replicas of new topics that wait for one of these names. */
-  private final Map<String, Successor> successors = new HashMap<>();
-
-  /** Other brokers' leaderships of partitions that are damaged here, or were moved away. */
-  private final Map<Key, Leading> leading = new HashMap<>();
-
+  private final ReplicaStates states = new ReplicaStates();
+  private final UnusedLogs unusedLogs;
+  private final ReplicaRepairs repairs;
   private final DirectoryMoves directoryMoves;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
   private volatile @Nullable Long electedNanos;
   private MetadataImage applied = MetadataImage.EMPTY;
-  private volatile boolean trustsEarlierMoves = true;
   private boolean started;
   private boolean closed;
 
@@ -132,6 +87,8 @@ public final class PartitionRegistry implements ImageListener {
     this.logs = logs;
     this.loop = loop;
     this.fetchers = new FetcherPool(context, loop, fetcherSource);
+    this.unusedLogs = new UnusedLogs(context, logs, states, () -> applied);
+    this.repairs = new ReplicaRepairs(context, logs, states, this::replace);
     this.directoryMoves =
         new DirectoryMoves(
             context,
@@ -140,7 +97,7 @@ public final class PartitionRegistry implements ImageListener {
             new DirectoryMoves.Replicas() {
               @Override
               public boolean has(ReplicatedPartition replica) {
-                return !closed && partitions.get(keyOf(replica.id())) == replica;
+                return !closed && states.partition(replica.id()) == replica;
               }
 
               @Override
@@ -169,14 +126,14 @@ public final class PartitionRegistry implements ImageListener {
    */
   @Internal
   public void distrustEarlierMoves() {
-    trustsEarlierMoves = false;
+    unusedLogs.distrustEarlierMoves();
   }
 
   // ---- any thread
 
   /** The replica of a partition, or null when this broker has none. */
   public @Nullable ReplicatedPartition partition(Uuid topicId, int partition) {
-    return partitions.get(new Key(topicId, partition));
+    return states.partition(topicId, partition);
   }
 
   /** The replica of a partition of the topic that has the name now. */
@@ -204,20 +161,19 @@ public final class PartitionRegistry implements ImageListener {
 
   /** Whether this broker should have the replica, but its disk failed when it was opened. */
   public boolean isBroken(Uuid topicId, int partition) {
-    return broken.contains(new Key(topicId, partition));
+    ReplicaState state = states.get(topicId, partition);
+    return state != null && state.isOffline() && state.partition() == null;
   }
 
   /** The replicas known to this broker that are offline because of a disk problem, by topic id. */
   public Map<Uuid, List<Integer>> offlineReplicas() {
     Map<Uuid, List<Integer>> offline = new HashMap<>();
-    broken.forEach(
-        key -> offline.computeIfAbsent(key.topicId, id -> new ArrayList<>()).add(key.partition));
-    partitions.forEach(
-        (key, replica) -> {
-          if (replica.log().isOffline()) {
-            offline.computeIfAbsent(key.topicId, id -> new ArrayList<>()).add(key.partition);
-          }
-        });
+    for (ReplicaState state : states.all(ReplicaState.class)) {
+      if (state.isOffline()) {
+        TopicPartitionId id = state.id();
+        offline.computeIfAbsent(id.topicId(), topic -> new ArrayList<>()).add(id.partition());
+      }
+    }
     return offline;
   }
 
@@ -230,14 +186,8 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
-            putUnusedLogsAway();
-            for (TopicImage topic : applied.topics().byName()) {
-              for (PartitionImage state : topic.partitions()) {
-                if (state.replicas().contains(context.nodeId())) {
-                  reopen(new TopicPartitionId(topic.id(), topic.name(), state.partition()), state);
-                }
-              }
-            }
+            settleUnusedLogs();
+            assignedReplicas().forEach(this::reopen);
           }
           done.complete(null);
         });
@@ -254,25 +204,11 @@ public final class PartitionRegistry implements ImageListener {
         loop.tryExecute(
             () -> {
               if (!closed && started) {
-                partitions.values().forEach(this::takeOutOfServiceIfDamaged);
-                logs.damagedLogs().forEach(this::repair);
-                openWaitingLogs();
-                deleteMovedLogs();
+                repairs.advance(applied);
+                retryUnopened();
+                eraseMovedLogs();
               }
             });
-  }
-
-  private void openWaitingLogs() {
-    for (TopicPartitionId id : List.copyOf(lackDescriptors.keySet())) {
-      boolean isNew = Boolean.TRUE.equals(lackDescriptors.remove(id));
-      PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
-      if (state != null && broken.contains(keyOf(id))) {
-        applyState(id, state, isNew);
-      }
-      if (lackDescriptors.containsKey(id)) {
-        return; // there are still too few
-      }
-    }
   }
 
   /**
@@ -316,7 +252,7 @@ public final class PartitionRegistry implements ImageListener {
 
   /** All replicas of this broker; a view that changes. */
   public Collection<ReplicatedPartition> partitions() {
-    return partitions.values();
+    return states.partitions();
   }
 
   /**
@@ -353,7 +289,7 @@ public final class PartitionRegistry implements ImageListener {
           closed = true;
           fetchers.close();
           List<CompletableFuture<Void>> stops = new ArrayList<>();
-          for (ReplicatedPartition partition : partitions.values()) {
+          for (ReplicatedPartition partition : states.partitions()) {
             stops.add(partition.stop("shutdown"));
           }
           CompletableFuture.allOf(stops.toArray(new CompletableFuture<?>[0]))
@@ -375,7 +311,7 @@ public final class PartitionRegistry implements ImageListener {
       }
       started = true;
       applied = image;
-      applyAll(image);
+      applyAll();
       return;
     }
     applied = image;
@@ -387,10 +323,10 @@ public final class PartitionRegistry implements ImageListener {
     if (!delta.createdTopics().isEmpty()) {
       Set<Uuid> created = new HashSet<>();
       delta.createdTopics().forEach(topic -> created.add(topic.id()));
-      isolated(() -> sortOutKeptLogs(created::contains));
+      isolated(() -> unusedLogs.settleSetAside(created::contains));
     }
     if (delta.brokers().stream().anyMatch(image::isSlow)) {
-      partitions.values().forEach(replica -> isolated(replica::dropSlowFollowers));
+      states.partitions().forEach(replica -> isolated(replica::dropSlowFollowers));
     }
   }
 
@@ -416,8 +352,8 @@ public final class PartitionRegistry implements ImageListener {
 
   /** A replica that cannot be created counts as offline, so that another one takes over. */
   private void applyOrGiveUp(TopicPartitionId id, PartitionImage state, boolean isNew) {
-    if (!isolated(() -> applyState(id, state, isNew)) && !partitions.containsKey(keyOf(id))) {
-      broken.add(keyOf(id));
+    if (!isolated(() -> applyState(id, state, isNew)) && states.partition(id) == null) {
+      states.set(new Unopened(id, false, false));
     }
   }
 
@@ -445,274 +381,129 @@ public final class PartitionRegistry implements ImageListener {
     return epoch >= 0 && self != null && self.epoch() >= epoch;
   }
 
-  private void applyAll(MetadataImage image) {
+  private void applyAll() {
     logs.logs().forEach(log -> log.followLogStart(true)); // before it gets its retention
-    putUnusedLogsAway();
-
-    Set<TopicPartitionId> expected = new HashSet<>();
-    for (TopicImage topic : image.topics().byName()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (partition.replicas().contains(context.nodeId())) {
-          TopicPartitionId id =
-              new TopicPartitionId(topic.id(), topic.name(), partition.partition());
-          expected.add(id);
-          applyOrGiveUp(id, partition, false);
-        }
-      }
-    }
-    logs.forgetMissingLogs(expected);
+    settleUnusedLogs();
+    Map<TopicPartitionId, PartitionImage> assigned = assignedReplicas();
+    assigned.forEach((id, state) -> applyOrGiveUp(id, state, false));
+    logs.forgetMissingLogs(assigned.keySet());
   }
 
-  /** Deals with each log on the disks that is no replica of this broker. */
-  private void putUnusedLogsAway() {
-    Set<TopicPartitionId> found = new LinkedHashSet<>();
-    logs.logs().forEach(log -> found.add(log.id()));
-    found.addAll(logs.unopenedLogs());
-    found.addAll(replicasOfDeletedTopics()); // a log without a readable id is in neither list
-    for (TopicPartitionId id : found) {
-      if (!partitions.containsKey(keyOf(id)) && !namesInUse.contains(id.directoryName())) {
-        isolated(() -> putAwayIfUnused(id));
-      }
-    }
-    isolated(() -> new ErasureGate(applied).eraseClosedLogs(logs));
-    isolated(() -> sortOutKeptLogs(topicId -> applied.topics().topic(topicId) != null));
-  }
-
-  private List<TopicPartitionId> replicasOfDeletedTopics() {
-    List<TopicPartitionId> replicas = new ArrayList<>();
-    for (var deleted : applied.topics().deleted().values()) {
-      TopicImage topic = deleted.topic();
+  private Map<TopicPartitionId, PartitionImage> assignedReplicas() {
+    Map<TopicPartitionId, PartitionImage> assigned = new LinkedHashMap<>();
+    for (TopicImage topic : applied.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
         if (state.replicas().contains(context.nodeId())) {
-          replicas.add(new TopicPartitionId(topic.id(), topic.name(), state.partition()));
+          assigned.put(new TopicPartitionId(topic.id(), topic.name(), state.partition()), state);
         }
       }
     }
-    return replicas;
+    return assigned;
   }
 
-  private void putAwayIfUnused(TopicPartitionId id) {
-    TopicImage topic = applied.topics().topic(id.topicId());
-    if (topic == null || !topic.name().equals(id.topic())) {
-      putAway(id);
-      return;
-    }
-    PartitionImage state = topic.partition(id.partition());
-    if (state != null && state.replicas().contains(context.nodeId())) {
-      return;
-    }
-    PartitionLog log = logs.log(id);
-    if (state == null || (log != null && log.latestEpoch() > state.leaderEpoch())) {
-      setAside(id, logs::setAside); // it is newer than the metadata
-    } else if (mayBeTheOnlyCopy(id)) {
-      LOG.warn("setting aside a log that may be newer than the metadata, partition={}", id);
-      setAside(id, logs::setAside);
-    } else if (moved.putIfAbsent(keyOf(id), MovedLog.unused(id)) == null) {
-      LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
-    }
+  private void settleUnusedLogs() {
+    unusedLogs.find().forEach(id -> isolated(() -> unusedLogs.settle(id)));
+    isolated(() -> new ErasureGate(applied).eraseClosedLogs(logs));
+    isolated(() -> unusedLogs.settleSetAside(topicId -> applied.topics().topic(topicId) != null));
   }
 
-  /** Whether the metadata may be older than a move of this partition to this broker. */
-  private boolean mayBeTheOnlyCopy(TopicPartitionId id) {
-    PartitionLog log = logs.log(id);
-    return !trustsEarlierMoves
-        && !moved.containsKey(keyOf(id))
-        && (log == null || log.logEndOffset() > 0);
-  }
-
-  /** Frees the name of a log whose topic is gone, or was gone for a while. */
-  private void putAway(TopicPartitionId id) {
-    if (applied.topics().isPurged(id.topicId())) {
-      new ErasureGate(applied).erasePurgedLog(logs, id);
-    } else {
-      setAside(id, applied.topics().isKept(id.topicId()) ? logs::keep : logs::keepUnknown);
-    }
-  }
-
-  private static void setAside(TopicPartitionId id, Consumer<TopicPartitionId> how) {
-    try {
-      how.accept(id);
-    } catch (LogStorageException e) {
-      LOG.error("cannot set a log aside partition={}", id, e);
-    }
-  }
-
-  /** Deals with the closed logs of existing topics that this broker is not going to open. */
-  private void sortOutKeptLogs(Predicate<Uuid> topics) {
-    for (SetAsideLog kept : logs.setAsideLogs(topics)) {
-      TopicPartitionId id = kept.id();
-      PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
-      if (state != null && state.replicas().contains(context.nodeId())) {
-        continue;
-      }
-      if (state != null && kept.reason() == SetAsideLog.Reason.DELETED && !mayBeTheOnlyCopy(id)) {
-        moved.putIfAbsent(keyOf(id), MovedLog.unused(id));
-      } else {
-        setAside(id, logs::setAside); // the topic came back without this log
-      }
-    }
-  }
+  // ---- opening a replica
 
   /**
    * @param isNew whether this broker cannot have held the replica before
    */
   private void applyState(TopicPartitionId id, PartitionImage state, boolean isNew) {
-    Key key = new Key(id.topicId(), id.partition());
-    ReplicatedPartition known = partitions.get(key);
-    if (known == null && namesInUse.contains(id.directoryName())) {
-      successors.merge(
-          id.directoryName(),
-          new Successor(id, isNew),
-          (first, later) -> first.id.equals(id) ? first : later);
-      return;
-    }
-    if (known == null && mustStartEmpty(id, state) && mayBeTheOnlyCopy(id)) {
-      setAside(id, logs::setAside);
-      if (logs.log(id) != null) {
-        broken.add(key);
-        return;
-      }
-    }
-    if (known == null && mustStartEmpty(id, state)) {
-      moved.putIfAbsent(key, MovedLog.unused(id));
-      return; // created again when the former log is deleted
-    }
-    moved.remove(key); // if it is back before its log was deleted, it continues with the log
-    ReplicatedPartition partition = known == null ? open(id, key, isNew, -1) : known;
-    if (partition != null && known == null && !state.isr().equals(List.of(context.nodeId()))) {
-      // Before its first role: other replicas have all its records.
-      String damage = partition.log().damage();
-      if (damage != null) {
-        partition.takeOutOfService("its data is damaged: " + damage);
-      }
-    }
-    if (partition != null) {
-      enter(key, partition, state);
+    ReplicaState now = states.get(id);
+    ReplicatedPartition known = states.partition(id);
+    if (known != null) {
+      known.apply(state, target -> onRole(known, target));
+    } else if (now instanceof Closing || now instanceof AwaitingName) {
+      LOG.debug("a replica waits for the log of a deleted topic to close partition={}", id);
+    } else if (states.isNameClosing(id)) {
+      states.set(new AwaitingName(id, isNew));
+    } else {
+      open(id, state, isNew || (now instanceof Unopened unopened && unopened.isNew()));
     }
   }
 
-  /**
-   * Whether the log here must not be continued. The partition may have been moved away from this
-   * broker and back, and compaction may have removed tombstones from the other replicas in between.
-   * The log would bring the deleted keys back. A log that a move has begun to copy cannot be
-   * distinguished from such a log after a restart, and is copied again.
-   */
-  private boolean mustStartEmpty(TopicPartitionId id, PartitionImage state) {
-    PartitionLog log = logs.log(id);
-    return log != null
-        && !log.isOffline()
-        && state.isBeingAdded(context.nodeId())
-        && !state.isr().contains(context.nodeId())
-        && !state.eligible().contains(context.nodeId())
-        && context.topicConfigs().logConfig(id.topic()).compaction().enabled();
+  /** Opens a replica after a wait, during which the partition may have moved or been renamed. */
+  private void applyIfAssigned(TopicPartitionId id, boolean isNew) {
+    TopicImage topic = applied.topics().topic(id.topicId());
+    PartitionImage state = topic == null ? null : topic.partition(id.partition());
+    if (!closed && topic != null && state != null && state.replicas().contains(context.nodeId())) {
+      applyOrGiveUp(new TopicPartitionId(topic.id(), topic.name(), id.partition()), state, isNew);
+    }
+  }
+
+  private void open(TopicPartitionId id, PartitionImage state, boolean isNew) {
+    Action action = unusedLogs.settleBeforeOpening(id, state);
+    if (action == Action.ERASE_AFTER_MOVE) {
+      return; // eraseMovedLogs() opens the replica
+    }
+    try {
+      if (action != Action.USE && logs.log(id) != null) {
+        throw new LogStorageException("the log from before a move could not be set aside");
+      }
+      ReplicatedPartition partition = attached(logOf(id, isNew), -1);
+      repairs.checkBeforeFirstRole(partition, state);
+      enter(partition, state);
+    } catch (LogStorageException e) {
+      cannotOpen(id, isNew, e);
+    }
+  }
+
+  private void cannotOpen(TopicPartitionId id, boolean isNew, LogStorageException failure) {
+    ReplicaState before = states.get(id);
+    boolean isTemporary = failure.isTemporary();
+    if (before == null || !before.isOffline()) {
+      LOG.error(
+          "cannot open the log, partition is offline here partition={} reason={}",
+          id,
+          failure.getMessage(),
+          isTemporary ? null : failure.getCause());
+    }
+    if (isTemporary || !(before instanceof Damaged)) {
+      states.set(new Unopened(id, isTemporary, isTemporary && isNew));
+    }
+  }
+
+  private void retryUnopened() {
+    for (Unopened unopened : states.all(Unopened.class)) {
+      if (unopened.isTemporary()) {
+        applyIfAssigned(unopened.id(), unopened.isNew());
+        if (unopened.equals(states.get(unopened.id()))) {
+          return; // the process still has too many open files
+        }
+      }
+    }
   }
 
   private void reopen(TopicPartitionId id, PartitionImage state) {
-    Key key = new Key(id.topicId(), id.partition());
-    ReplicatedPartition known = partitions.get(key);
+    ReplicatedPartition known = states.partition(id);
     if (known == null) {
       applyState(id, state, false);
-      return;
-    }
-    if (!known.log().isOffline()) {
-      return;
-    }
-    ReplicatedPartition fresh = open(id, key, false, known.lastLedEpoch());
-    if (fresh != null) {
-      replace(known, fresh, state);
-    }
-  }
-
-  private void takeOutOfServiceIfDamaged(ReplicatedPartition partition) {
-    String damage = partition.log().damage();
-    if (damage == null || partition.log().isOffline()) {
-      return;
-    }
-    TopicImage topic = applied.topics().topic(partition.id().topicId());
-    PartitionImage state = topic == null ? null : topic.partition(partition.id().partition());
-    if (topic != null
-        && state != null
-        && RepairRule.canLeaveService(
-            applied, topic, state, context.nodeId(), context.standing().get(), partition::blocks)) {
-      partition.takeOutOfService("its data is damaged: " + damage);
-    }
-  }
-
-  private void repair(TopicPartitionId id, String damage) {
-    TopicImage topic = applied.topics().topic(id.topicId());
-    PartitionImage state = topic == null ? null : topic.partition(id.partition());
-    if (topic == null || state == null || !state.replicas().contains(context.nodeId())) {
-      return; // left alone, as all logs that belong to no partition of this broker
-    }
-    if (!RepairRule.isOffline(applied, topic, state, context.nodeId())) {
-      return; // the controller does not know yet
-    }
-    boolean mayLoseRecords = applied.allowsUncleanElection(id.topic());
-    RepairRule.Repair repair = RepairRule.repair(state, context.nodeId(), mayLoseRecords);
-    Key key = keyOf(id);
-    if (repair == RepairRule.Repair.WAIT
-        || (repair == RepairRule.Repair.REBUILD && !isLedForLong(key, state))
-        || (repair == RepairRule.Repair.RESUME && !mayLoseRecords && stranded.contains(key))) {
-      return;
-    }
-    ReplicatedPartition known = partitions.get(key);
-    int endedEpoch = known == null ? -1 : known.lastLedEpoch();
-    try {
-      LogConfig config = context.topicConfigs().logConfig(id.topic());
-      PartitionLog log = repair == RepairRule.Repair.RESUME ? logs.resume(id, config) : null;
-      if (log == null && repair == RepairRule.Repair.RESUME && !mayLoseRecords) {
-        strand(key, id, damage);
-        return;
-      }
-      log = log == null ? logs.rebuild(id, config) : log;
-      stranded.remove(key);
-      failedRepairs.remove(key);
-      leading.remove(key);
-      replace(known, attached(key, log, endedEpoch), state);
-    } catch (LogStorageException e) {
-      if (failedRepairs.add(key)) {
-        LOG.error("cannot repair a damaged replica partition={} reason={}", id, e.getMessage());
+    } else if (known.log().isOffline()) {
+      try {
+        replace(logOf(id, false), state);
+      } catch (LogStorageException e) {
+        LOG.debug("a replica stays offline partition={}", id, e);
       }
     }
   }
 
-  /**
-   * Whether the leader has led for so long that it must be alive. The controller takes a while to
-   * notice that a broker is gone, and longer after its own start: after a power cut the metadata
-   * still show leaders that never come back.
-   */
-  private boolean isLedForLong(Key key, PartitionImage state) {
-    long now = context.clock().monotonicNanos();
-    Leading known = leading.get(key);
-    if (known == null
-        || known.leaderEpoch != state.leaderEpoch()
-        || context.standing().get() != BrokerStanding.CONFIRMED) {
-      leading.put(key, new Leading(state.leaderEpoch(), now));
-      return false;
-    }
-    return now - known.sinceNanos
-        > TimeUnit.MILLISECONDS.toNanos(context.config().replicaLagTimeMaxMs());
+  private PartitionLog logOf(TopicPartitionId id, boolean isNew) {
+    return logs.getOrCreate(id, context.topicConfigs().logConfig(id.topic()), isNew);
   }
 
-  private void strand(Key key, TopicPartitionId id, String damage) {
-    stranded.add(key);
-    LOG.error(
-        "partition stays offline: its last in-sync replica is damaged here. To continue with what"
-            + " other replicas or this one have left, set unclean.leader.election.enable=true on"
-            + " the topic. This replica then loses the damaged segment and all later ones; their"
-            + " files move to a subdirectory former.N. partition={} damage={}",
-        id,
-        damage);
-  }
-
-  /** Replaces a replica whose log is out of service with one on a new log. */
-  private void replace(
-      @Nullable ReplicatedPartition known, ReplicatedPartition fresh, PartitionImage state) {
+  /** Replaces a replica whose log is out of service with a replica on a new log. */
+  private void replace(PartitionLog log, PartitionImage state) {
+    ReplicatedPartition known = states.partition(log.id());
+    ReplicatedPartition fresh = attached(log, known == null ? -1 : known.lastLedEpoch());
     if (known != null) {
       fetchers.unassign(known.id());
       known.stop("its log was opened again");
     }
-    enter(keyOf(fresh.id()), fresh, state);
+    enter(fresh, state);
   }
 
   /** Gives a replica the role that it had, on a log with the same records. */
@@ -720,141 +511,92 @@ public final class PartitionRegistry implements ImageListener {
     TopicPartitionId id = stopped.id();
     PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
     if (state != null) {
-      ReplicatedPartition replica = attached(keyOf(id), log, -1);
+      ReplicatedPartition replica = attached(log, -1);
       replica.continueFrom(stopped);
       replica.reconfigure(); // the stopped replica ignored changes
-      enter(keyOf(id), replica, state);
+      enter(replica, state);
     }
   }
 
-  private void enter(Key key, ReplicatedPartition partition, PartitionImage state) {
-    partition.apply(state, target -> onRole(partition, target));
-    // Publish the replica after its first role is queued, so that later tasks run after it.
-    partitions.put(key, partition);
-  }
-
-  private @Nullable ReplicatedPartition open(
-      TopicPartitionId id, Key key, boolean isNew, int endedEpoch) {
-    try {
-      LogConfig config = context.topicConfigs().logConfig(id.topic());
-      PartitionLog log =
-          logs.getOrCreate(id, config, isNew || lackDescriptors.getOrDefault(id, false));
-      lackDescriptors.remove(id);
-      return attached(key, log, endedEpoch);
-    } catch (LogStorageException e) {
-      if (e.isTemporary()) {
-        lackDescriptors.merge(id, isNew, Boolean::logicalOr);
-      }
-      if (!partitions.containsKey(key) && broken.add(key)) {
-        LOG.error(
-            "cannot open the log, partition is offline here partition={} reason={}",
-            id,
-            e.getMessage(),
-            e.isTemporary() ? null : e.getCause());
-      }
-      return null;
-    }
-  }
-
-  private ReplicatedPartition attached(Key key, PartitionLog log, int endedEpoch) {
+  private ReplicatedPartition attached(PartitionLog log, int endedEpoch) {
     log.followLogStart(true); // until it leads
     ReplicatedPartition partition = new ReplicatedPartition(log, context, endedEpoch);
     partition.attach(leadership);
-    broken.remove(key);
     return partition;
   }
 
+  private void enter(ReplicatedPartition partition, PartitionImage state) {
+    partition.apply(state, target -> onRole(partition, target));
+    // Publish the replica after its first role is queued, so that later tasks run after it.
+    states.set(new Open(partition, new EpochTimer(context)));
+  }
+
+  // ---- removing a replica
+
   private void remove(PartitionChange change) {
-    Key key = new Key(change.topicId(), change.partition());
     TopicPartitionId id = idOf(change);
-    boolean topicGone = change.after() == null;
-    boolean wasBroken = broken.remove(key);
-    ReplicatedPartition partition = partitions.remove(key);
-    if (partition != null || wasBroken) {
-      stranded.remove(key);
-      failedRepairs.remove(key);
-      leading.remove(key);
-      fetchers.unassign(id);
-      directoryMoves.cancel(id);
-      moved.put(
-          key,
-          new MovedLog(
-              id,
-              partition == null
-                  ? CompletableFuture.completedFuture(null)
-                  : partition.stop(topicGone ? "topic deleted" : "replica moved away")));
+    ReplicaState now = states.get(id);
+    if (now == null || now instanceof Closing) {
+      return;
     }
-    MovedLog log = topicGone ? moved.remove(key) : null;
-    if (log != null) {
-      leading.remove(key);
-      namesInUse.add(id.directoryName());
-      // Deleting may block, so it must not run on the append loop.
-      endWrites(log)
-          .thenRunAsync(() -> deleteAndOpenSuccessor(id), loop)
+    if (now instanceof AwaitingName) {
+      states.remove(id);
+    } else if (change.after() == null) {
+      states.set(new Closing(id));
+      // Setting a log aside may block, so it must not run on the append loop.
+      endWrites(id, stop(now, "topic deleted"))
+          .thenRunAsync(() -> finishClosing(id), loop)
           .exceptionally(TaskFailures::reportIfBug);
+    } else if (!(now instanceof Moved)) {
+      states.remove(id); // requests must not find a stopped replica
+      states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context)));
     }
   }
 
-  /** A log that is kept may be opened again, so this instance must not write to its files later. */
-  private CompletableFuture<Void> endWrites(MovedLog removed) {
-    PartitionLog log = logs.log(removed.id);
-    if (log == null || applied.topics().isPurged(removed.id.topicId())) {
-      return removed.stopped;
+  /** The result completes when no role uses the log any more. */
+  private CompletableFuture<Void> stop(ReplicaState state, String reason) {
+    if (state instanceof Moved moved) {
+      return moved.stopped();
     }
-    return removed.stopped.thenRunAsync(
+    fetchers.unassign(state.id());
+    directoryMoves.cancel(state.id());
+    ReplicatedPartition partition = state.partition();
+    return partition == null ? CompletableFuture.completedFuture(null) : partition.stop(reason);
+  }
+
+  /** An undelete may open the files again, so this instance of the log must not write later. */
+  private CompletableFuture<Void> endWrites(TopicPartitionId id, CompletableFuture<Void> stopped) {
+    PartitionLog log = logs.log(id);
+    if (log == null || applied.topics().isPurged(id.topicId())) {
+      return stopped;
+    }
+    return stopped.thenRunAsync(
         () -> log.takeOutOfService("its topic was deleted"),
         task -> log.appendLoop().schedule(task, 0)); // is never rejected
   }
 
-  /**
-   * Keeps or deletes the log of a deleted topic, and opens that of a new topic with the same name.
-   * Files are addressed by their paths, so the old role could otherwise change the files of the new
-   * log.
-   */
-  private void deleteAndOpenSuccessor(TopicPartitionId deleted) {
-    try {
-      putAway(deleted);
-    } finally {
-      openSuccessor(deleted.directoryName());
+  /** Frees the name of a deleted topic's log, and opens the replicas that have waited for that. */
+  private void finishClosing(TopicPartitionId id) {
+    states.remove(id);
+    isolated(() -> unusedLogs.settleDeleted(id));
+    applyIfAssigned(id, false); // the topic may have been undeleted
+    TopicImage successor = applied.topics().topic(id.topic());
+    if (successor != null
+        && states.get(successor.id(), id.partition()) instanceof AwaitingName waiting) {
+      states.remove(waiting.id());
+      applyIfAssigned(waiting.id(), waiting.isNew());
     }
   }
 
-  private void openSuccessor(String directoryName) {
-    namesInUse.remove(directoryName);
-    Successor next = successors.remove(directoryName);
-    if (next == null || closed) {
-      return;
-    }
-    PartitionImage state = applied.topics().partition(next.id.topicId(), next.id.partition());
-    if (state != null && state.replicas().contains(context.nodeId())) {
-      applyState(next.id, state, next.isNew);
-    }
-  }
-
-  /**
-   * The metadata remove a replica only when others have all its records. If those were lost right
-   * after that, this log would be the only copy, so it stays until another broker is certain to be
-   * the leader. A replica that came back in the meantime then starts with an empty log.
-   */
-  private void deleteMovedLogs() {
-    ErasureGate gate = new ErasureGate(applied);
-    for (Map.Entry<Key, MovedLog> entry : List.copyOf(moved.entrySet())) {
-      Key key = entry.getKey();
-      PartitionImage state = applied.topics().partition(key.topicId, key.partition);
-      if (state != null
-          && gate.hasMoved(entry.getValue().id, context.nodeId())
-          && isLedForLong(key, state)
-          && entry.getValue().stopped.isDone()) {
-        moved.remove(key);
-        leading.remove(key);
-        TopicPartitionId id = entry.getValue().id;
-        gate.eraseMovedLog(logs, id, context.nodeId());
-        if (state.replicas().contains(context.nodeId())) {
-          applyState(id, state, true);
-        }
+  private void eraseMovedLogs() {
+    for (Moved moved : states.all(Moved.class)) {
+      if (unusedLogs.eraseIfDue(moved)) {
+        applyIfAssigned(moved.id(), true); // a replica that has come back starts empty
       }
     }
   }
+
+  // ---- roles and settings
 
   /** Called on the append loop; hands over, so that roles of a partition arrive in their order. */
   private void onRole(ReplicatedPartition partition, @Nullable FetchTarget target) {
@@ -866,7 +608,7 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void follow(ReplicatedPartition partition, @Nullable FetchTarget target) {
-    if (closed || partitions.get(keyOf(partition.id())) != partition) {
+    if (closed || states.partition(partition.id()) != partition) {
       return;
     }
     if (target == null) {
@@ -878,10 +620,6 @@ public final class PartitionRegistry implements ImageListener {
 
   private static TopicPartitionId idOf(PartitionChange change) {
     return new TopicPartitionId(change.topicId(), change.topic(), change.partition());
-  }
-
-  private static Key keyOf(TopicPartitionId id) {
-    return new Key(id.topicId(), id.partition());
   }
 
   private void reconfigure(MetadataDelta delta) {
@@ -897,7 +635,7 @@ public final class PartitionRegistry implements ImageListener {
           resource.equals(ConfigResource.BROKER_DEFAULT)
               || resource.equals(ConfigResource.broker(context.nodeId()));
       if (ofBroker) {
-        partitions.values().forEach(replica -> isolated(replica::reconfigure));
+        states.partitions().forEach(replica -> isolated(replica::reconfigure));
       }
       TopicImage topic =
           resource.type() == ConfigResource.Type.TOPIC

@@ -68,10 +68,12 @@ class ErasureRulesTest {
                 .collect(Collectors.toSet()))
         .containsExactlyInAnyOrder(
             "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
+            "DirectoryOpener.recover", // a placeholder without records
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
-            "KeptLogs.moveBack", // the rest remove single files
+            "SetAsideLogs.moveBack", // the rest remove single files
+            "DirectoryOpener.resumeFromLastStop",
             "LogCatalog.completeCopy",
-            "LogCatalog.moveAway",
+            "LogCatalog.setAsideOccupant",
             "LogCatalog.takeOutFrom",
             "LogCatalog.unmark");
   }

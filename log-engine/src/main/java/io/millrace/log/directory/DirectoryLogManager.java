@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -52,8 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryLogManager implements LogManager {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryLogManager.class);
-  private static final String LOST =
-      "its data directory is missing; bring it back and restart the node";
+  private static final UnopenedLog LOST = new UnopenedLog.Lost();
 
   private record Served(
       LogDirectory directory, DirectoryRuntime runtime, DirectoryOpener.Hold hold) {}
@@ -67,22 +67,16 @@ public final class DirectoryLogManager implements LogManager {
   /** Incremented while a moved log is in both directories. */
   private final AtomicLong completedCopies = new AtomicLong();
 
-  /** Logs that could not be opened, with their directories. */
-  private final Map<TopicPartitionId, Unopened> unopened = new ConcurrentHashMap<>();
+  private final Map<TopicPartitionId, UnopenedLog> unopened = new ConcurrentHashMap<>();
 
   /** Directories below the log directories that could not be read at start. */
   private final Set<String> unreadable = new HashSet<>();
 
   private final List<BiConsumer<String, String>> offlineListeners = new CopyOnWriteArrayList<>();
 
-  /** Replicas whose logs were probably in a missing directory. */
-  private final Set<TopicPartitionId> lost = ConcurrentHashMap.newKeySet();
-
   private final boolean anyMissing;
   private boolean knowsReplicas;
   private boolean closed;
-
-  private record Unopened(DirectoryRuntime runtime, DirectoryOpener.Unopened log) {}
 
   /** A directory that is locked, but not in service yet. */
   private static final class Opening {
@@ -155,8 +149,7 @@ public final class DirectoryLogManager implements LogManager {
   /** A log that is missing in one directory may have been moved to another. */
   private void forgetMovedLogs() {
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
-      Unopened log = unopened.get(id);
-      if (log != null && log(id) != null) {
+      if (unopened.get(id) instanceof Refused log && log(id) != null) {
         log.runtime().forget(id);
         unopened.remove(id);
       }
@@ -201,8 +194,8 @@ public final class DirectoryLogManager implements LogManager {
       if (opening.failure != null) {
         throw opening.failure;
       }
-      keepTheFurther(runtime);
-      opener.unopened().forEach((id, log) -> unopened.put(id, new Unopened(runtime, log)));
+      setAsideDuplicates(runtime);
+      unopened.putAll(opener.unopened());
       unreadable.addAll(opener.unreadable());
       directories.add(opening.served);
     } catch (IOException e) {
@@ -217,7 +210,7 @@ public final class DirectoryLogManager implements LogManager {
    * has two logs. The one that is further ahead, by epoch and then by offset, is kept: it has all
    * the records that the other was relied on for.
    */
-  private void keepTheFurther(DirectoryRuntime runtime) throws IOException {
+  private void setAsideDuplicates(DirectoryRuntime runtime) throws IOException {
     for (SegmentedLog log : List.copyOf(runtime.logs())) {
       Served other = inOtherDirectory(log);
       SegmentedLog twin = other == null ? null : other.runtime().catalog().log(log.directory());
@@ -229,9 +222,9 @@ public final class DirectoryLogManager implements LogManager {
               ? log.latestEpoch() > twin.latestEpoch()
               : log.logEndOffset() > twin.logEndOffset();
       if (further) {
-        other.runtime().catalog().setAside(twin);
+        other.runtime().catalog().setAsideDuplicate(twin);
       } else {
-        runtime.catalog().setAside(log);
+        runtime.catalog().setAsideDuplicate(log);
       }
     }
   }
@@ -300,14 +293,13 @@ public final class DirectoryLogManager implements LogManager {
       freeName(id);
       return existing;
     }
-    Unopened damaged = unopened.get(id);
-    if (damaged != null) {
-      throw new LogStorageException(damaged.log().reason());
+    if (unopened.get(id) instanceof Refused refused) {
+ throw new LogStorageException(refused.reason());
     }
     for (Served served : directories) {
-      KeptLog kept = served.runtime().catalog().kept().get(id);
-      if (kept != null) {
-        return reopenKept(served.runtime(), kept, id, config);
+      SetAsideDirectory aside = served.runtime().catalog().setAsideLogs().get(id);
+      if (aside != null) {
+        return reopenSetAside(served.runtime(), aside, id, config);
       }
     }
     if (!isNew && !failedAtStart.isEmpty()) {
@@ -322,8 +314,8 @@ public final class DirectoryLogManager implements LogManager {
     }
     freeName(id);
     if (!isNew && anyMissing) {
-      lost.add(id);
-      throw new LogStorageException("log " + id + ": " + LOST);
+      unopened.put(id, LOST);
+      throw new LogStorageException("log " + id + ": " + LOST.reason());
     }
     return create(id, config);
   }
@@ -335,8 +327,8 @@ public final class DirectoryLogManager implements LogManager {
             + " has a directory that could not be opened at the start; repair it and restart the node");
   }
 
-  private PartitionLog reopenKept(
-      DirectoryRuntime runtime, KeptLog kept, TopicPartitionId id, LogConfig config) {
+  private PartitionLog reopenSetAside(
+      DirectoryRuntime runtime, SetAsideDirectory aside, TopicPartitionId id, LogConfig config) {
     if (!runtime.isOnline()) {
       throw new LogStorageException("log " + id + " is offline with its directory");
     }
@@ -345,12 +337,12 @@ public final class DirectoryLogManager implements LogManager {
     }
     freeName(id);
     try {
-      return runtime.catalog().reopen(kept, id, config);
+      return runtime.catalog().reopen(aside, id, config);
     } catch (DamagedSegmentException e) {
       String reason = "log " + id + " cannot be recovered: " + e.getMessage();
       LogDamage damage = new LogDamage(e.offset(), reason);
       unopened.put(
-          id, new Unopened(runtime, new DirectoryOpener.Unopened(reason, damage, kept.entry(id))));
+          id, new Refused(runtime, reason, damage, aside.entry(id)));
       throw new LogStorageException(reason, e);
     }
   }
@@ -360,12 +352,12 @@ public final class DirectoryLogManager implements LogManager {
     for (Served served : directories) {
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
       if (log != null && !log.id().equals(id) && served.runtime().isOnline()) {
-        served.runtime().catalog().keep(log, Reason.UNKNOWN);
+        served.runtime().catalog().setAside(log, Reason.UNKNOWN);
       }
     }
     for (TopicPartitionId other : unopened.keySet()) {
       if (!other.equals(id) && other.directoryName().equals(id.directoryName())) {
-        keepUnopened(other, Reason.UNKNOWN);
+        setAsideUnopened(other, Reason.UNKNOWN);
       }
     }
   }
@@ -379,7 +371,7 @@ public final class DirectoryLogManager implements LogManager {
             .orElseThrow(() -> new LogStorageException("no log directory is online for " + id))
             .catalog()
             .create(id, config);
-    lost.remove(id);
+    unopened.remove(id, LOST);
     return log;
   }
 
@@ -389,11 +381,10 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public Map<TopicPartitionId, String> damagedLogs() {
     Map<TopicPartitionId, String> damaged = new HashMap<>();
-    lost.forEach(id -> damaged.put(id, LOST));
     unopened.forEach(
         (id, each) -> {
-          if (each.log().damage() != null && each.runtime().isOnline()) {
-            damaged.put(id, each.log().reason());
+          if (each.isDamaged()) {
+            damaged.put(id, each.reason());
           }
         });
     for (Served served : directories) {
@@ -409,16 +400,14 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized void forgetMissingLogs(Set<TopicPartitionId> replicas) {
-    for (Map.Entry<TopicPartitionId, Unopened> each : Map.copyOf(unopened).entrySet()) {
-      TopicPartitionId id = each.getKey();
-      DirectoryRuntime runtime = each.getValue().runtime();
-      if (!replicas.contains(id) && runtime.catalog().isMissing(id)) {
-        LOG.info(
+    for (TopicPartitionId id : unopenedLogs()) {
+      if (!replicas.contains(id) && unopened.get(id) instanceof Refused log && log.runtime().catalog().isMissing(id)) {
+LOG.info(
             "forgetting a missing log, because this broker no longer has the replica partition={}"
                 + " directory={}",
             id,
-            runtime.root());
-        runtime.forget(id);
+            log.runtime().root());
+log.runtime().forget(id);
         unopened.remove(id);
       }
     }
@@ -427,7 +416,7 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized boolean hasAllLogs() {
-    return knowsReplicas && lost.isEmpty() && failedAtStart.isEmpty();
+    return knowsReplicas && !unopened.containsValue(LOST) && failedAtStart.isEmpty();
   }
 
   @Override
@@ -435,14 +424,12 @@ public final class DirectoryLogManager implements LogManager {
     if (closed) {
       throw new LogStorageException("the logs are closed");
     }
-    if (lost.contains(id)) {
+    if (LOST.equals(unopened.get(id))) {
       return create(id, config);
     }
-    Unopened found = unopened.get(id);
-    LogDamage atStart = found == null ? null : found.log().damage();
-    if (found != null && atStart != null) {
-      PartitionLog log =
-          found.runtime().catalog().rebuild(id, config, atStart, found.log().known());
+    if (unopened.get(id) instanceof Refused found && found.damage() != null) {
+PartitionLog log =
+          found.runtime().catalog().rebuild(id, config, found.damage(), found.known());
       unopened.remove(id);
       return log;
     }
@@ -474,14 +461,13 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized CompletableFuture<Void> delete(TopicPartitionId id) {
-    lost.remove(id);
-    Unopened damaged = unopened.get(id);
-    if (damaged != null && damaged.runtime().catalog().isDisputed(id)) {
-      return CompletableFuture.failedFuture(new LogStorageException(damaged.log().reason()));
-    }
-    if (damaged != null) {
+    unopened.remove(id, LOST);
+    if (unopened.get(id) instanceof Refused refused) {
+      if (refused.runtime().catalog().isDisputed(id)) {
+        return CompletableFuture.failedFuture(new LogStorageException(refused.reason()));
+      }
       unopened.remove(id);
-      return damaged.runtime().catalog().deleteUnopened(id);
+      return refused.runtime().catalog().deleteUnopened(id);
     }
     SegmentedLog log = log(id);
     return log == null ? CompletableFuture.completedFuture(null) : deleteFrom(log);
@@ -498,7 +484,7 @@ public final class DirectoryLogManager implements LogManager {
     if (log != null && !closed && isBlank(log)) {
       deleteFrom(log); // saves two flushes, and an undelete creates the same log again
     } else {
-      keep(id, Reason.DELETED);
+      setAside(id, Reason.DELETED);
     }
   }
 
@@ -507,49 +493,48 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
-  public synchronized void keepUnknown(TopicPartitionId id) {
-    keep(id, Reason.UNKNOWN);
+  public synchronized void setAsideAsUnknown(TopicPartitionId id) {
+    setAside(id, Reason.UNKNOWN);
   }
 
-  private void keep(TopicPartitionId id, Reason reason) {
-    lost.remove(id);
+  private void setAside(TopicPartitionId id, Reason reason) {
+    unopened.remove(id, LOST);
     if (closed) {
       return;
     }
     SegmentedLog log = log(id);
     if (log != null && holderOf(log).isOnline()) {
-      holderOf(log).catalog().keep(log, reason);
+      holderOf(log).catalog().setAside(log, reason);
     }
-    Unopened found = unopened.get(id);
+    UnopenedLog found = unopened.get(id);
     // A log that is merely unreadable stays, because its newest records may be in the journal.
-    if (found != null && found.log().damage() != null) {
-      keepUnopened(id, reason);
+    if (found != null && found.isDamaged()) {
+      setAsideUnopened(id, reason);
     }
     if (reason == Reason.DELETED && log == null && found == null) {
-      keepPlaceholderIfUnnamed(id);
+      addPlaceholderIfUnnamed(id);
     }
   }
 
   /** The files stay where they are, because they may belong to another topic with this name. */
-  private void keepPlaceholderIfUnnamed(TopicPartitionId id) {
+  private void addPlaceholderIfUnnamed(TopicPartitionId id) {
     if (unreadable.contains(id.directoryName())
-        && directories.stream().allMatch(one -> one.runtime().catalog().kept().get(id) == null)) {
+        && directories.stream().allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null)) {
       directories.stream()
           .map(Served::runtime)
           .filter(runtime -> runtime.isOnline() && runtime.catalog().mayHaveUnnamedLog(id))
           .findFirst()
-          .ifPresent(runtime -> runtime.catalog().kept().addPlaceholder(id));
+          .ifPresent(runtime -> runtime.catalog().setAsideLogs().addPlaceholder(id));
     }
   }
 
-  private void keepUnopened(TopicPartitionId id, Reason reason) {
-    Unopened found = unopened.get(id);
-    if (found != null && found.runtime().isOnline()) {
-      OffsetsCheckpoint.Entry known = found.log().known();
+  private void setAsideUnopened(TopicPartitionId id, Reason reason) {
+    if (unopened.get(id) instanceof Refused found && found.runtime().isOnline()) {
+      OffsetsCheckpoint.Entry known = found.known();
       found
           .runtime()
           .catalog()
-          .keepUnopened(
+          .setAsideUnopened(
               known != null && known.id().equals(id) ? known : OffsetsCheckpoint.Entry.unknown(id),
               reason);
       unopened.remove(id);
@@ -560,17 +545,17 @@ public final class DirectoryLogManager implements LogManager {
   public synchronized void setAside(TopicPartitionId id) {
     SegmentedLog log = log(id);
     if (log != null) {
-      holderOf(log).catalog().keep(log, Reason.SUPERSEDED);
+      holderOf(log).catalog().setAside(log, Reason.SUPERSEDED);
     } else {
-      directories.forEach(served -> served.runtime().catalog().kept().supersede(id));
-      keepUnopened(id, Reason.SUPERSEDED);
+      directories.forEach(served -> served.runtime().catalog().setAsideLogs().supersede(id));
+      setAsideUnopened(id, Reason.SUPERSEDED);
     }
   }
 
   @Override
   public List<SetAsideLog> setAsideLogs(Predicate<Uuid> topics) {
     return directories.stream()
-        .flatMap(served -> served.runtime().catalog().kept().list(topics).stream())
+        .flatMap(served -> served.runtime().catalog().setAsideLogs().list(topics).stream())
         .toList();
   }
 
@@ -580,14 +565,14 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
-  public Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+  public Map<TopicPartitionId, EpochEnd> setAsideEnds(Predicate<Uuid> topics) {
     return endsOf(log -> topics.test(log.id().topicId()));
   }
 
-  private synchronized Map<TopicPartitionId, EpochEnd> endsOf(Predicate<KeptLog> wanted) {
+  private synchronized Map<TopicPartitionId, EpochEnd> endsOf(Predicate<SetAsideDirectory> wanted) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Served served : directories) {
-      served.runtime().catalog().keptEnds(wanted).forEach(ends::putIfAbsent);
+      served.runtime().catalog().setAsideEnds(wanted).forEach(ends::putIfAbsent);
     }
     return ends;
   }
@@ -595,7 +580,7 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized void eraseKept(BiPredicate<Uuid, Integer> obsolete) {
     for (Served served : directories) {
-      served.runtime().catalog().kept().eraseMoved(obsolete);
+      served.runtime().catalog().setAsideLogs().eraseMoved(obsolete);
     }
   }
 
@@ -603,7 +588,7 @@ public final class DirectoryLogManager implements LogManager {
   public synchronized void eraseTopics(Predicate<Uuid> purged) {
     for (Served served : directories) {
       LogCatalog catalog = served.runtime().catalog();
-      catalog.kept().erasePurged(purged);
+      catalog.setAsideLogs().erasePurged(purged);
       if (!served.runtime().isOnline()) { // a full disk needs the space now
         for (SegmentedLog log : List.copyOf(catalog.logs())) {
           if (purged.test(log.id().topicId())) {
@@ -737,7 +722,7 @@ public final class DirectoryLogManager implements LogManager {
       }
       try {
         opener.open(fresh);
-        for (DirectoryOpener.Unopened log : opener.unopened().values()) {
+        for (Refused log : opener.unopened().values()) {
           if (log.damage() == null) {
             // It was readable a moment ago, so the disk is failing. Keep the directory offline.
             throw new IOException(log.reason());
@@ -746,7 +731,7 @@ public final class DirectoryLogManager implements LogManager {
         unreadable.addAll(opener.unreadable());
         for (SegmentedLog log : List.copyOf(fresh.logs())) {
           if (inOtherDirectory(log) != null) {
-            fresh.catalog().setAside(log);
+            fresh.catalog().setAsideDuplicate(log);
           }
         }
       } catch (IOException e) {
@@ -755,8 +740,8 @@ public final class DirectoryLogManager implements LogManager {
             new LogStorageException("cannot open " + old.root() + " again: " + e.getMessage(), e));
         return;
       }
-      unopened.values().removeIf(log -> log.runtime() == old);
-      opener.unopened().forEach((id, log) -> unopened.put(id, new Unopened(fresh, log)));
+      unopened.values().removeIf(log -> log instanceof Refused refused && refused.runtime() == old);
+      unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));
     }

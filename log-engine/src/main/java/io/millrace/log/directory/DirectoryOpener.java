@@ -1,5 +1,9 @@
 package io.millrace.log.directory;
 
+import io.millrace.recovery.LastStop.Checkpoint;
+import io.millrace.recovery.LastStop;
+import java.util.Objects;
+import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
@@ -44,20 +48,10 @@ final class DirectoryOpener {
   private static final String DELETED_PREFIX = "deleted.";
   private static final String DELETED_SUFFIX = "-delete";
 
-  /** Exactly {@link #deletedName}, because a similar name may be a damaged one of a kept log. */
+  /** Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log. */
   private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
   private static final long UNREADABLE = -1;
-
-  /**
-   * A log that could not be recovered.
-   *
-   * @param damage what is missing or changed; null when the log could not be read, which may be
-   *     transient
-   * @param known its checkpoint entry
-   */
-  record Unopened(
-      String reason, @Nullable LogDamage damage, OffsetsCheckpoint.@Nullable Entry known) {}
 
   /** The directory's lock, held while it is in service. */
   interface Hold extends Closeable {}
@@ -65,15 +59,12 @@ final class DirectoryOpener {
   private final LogStorage storage;
   private final LogManagerConfig config;
   private final Clock clock;
-  private final Map<TopicPartitionId, Unopened> unopened = new ConcurrentHashMap<>();
+  private final Map<TopicPartitionId, Refused> unopened = new ConcurrentHashMap<>();
   private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
   private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
-  /**
-   * Whether the checkpoint is missing or damaged. Its copy stands in, but any later record may have
-   * been flushed too.
-   */
-  private boolean checkpointLost;
+  private final Map<String, OffsetsCheckpoint.Entry> checkpoint = new HashMap<>();
+  private LastStop lastStop = LastStop.UNKNOWN;
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
@@ -92,7 +83,7 @@ final class DirectoryOpener {
    * An unused name for files that occupy the path of a replica's log; never a valid partition
    * directory name.
    */
-  static String strayName(LogStorage storage, TopicPartitionId id) throws IOException {
+  static String setAsideName(LogStorage storage, TopicPartitionId id) throws IOException {
     String base = "stray." + id.topicId() + "." + id.partition();
     String name = base + "-stray";
     for (int i = 2; storage.exists(name); i++) {
@@ -106,7 +97,7 @@ final class DirectoryOpener {
   }
 
   /** Logs that could not be recovered, with the reason. */
-  Map<TopicPartitionId, Unopened> unopened() {
+  Map<TopicPartitionId, Refused> unopened() {
     return unopened;
   }
 
@@ -118,15 +109,21 @@ final class DirectoryOpener {
     return unreadable;
   }
 
-  void open(DirectoryRuntime runtime) throws IOException {
-    long startNanos = clock.monotonicNanos();
+  private Checkpoint readCheckpoint() throws IOException {
+    OffsetsCheckpoint file = new OffsetsCheckpoint(storage);
+    Map<String, OffsetsCheckpoint.Entry> stored = file.read();
+    if (stored == null) {
+      checkpoint.putAll(file.readCopy());
+      return Checkpoint.MISSING_OR_DAMAGED;
+    }
+    checkpoint.putAll(stored);
+    return file.reconcile(checkpoint) ? Checkpoint.INTACT : Checkpoint.DIFFERS_FROM_COPY;
+  }
+
+  /** Reads the checkpoint, replays the journal, and judges the last stop. */
+  private void resumeFromLastStop(DirectoryRuntime runtime, boolean isNew) throws IOException {
     boolean isMarked = storage.exists(CLEAN_FILE);
-    boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
-    Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
-    Map<String, OffsetsCheckpoint.Entry> checkpoint =
-        stored == null ? new HashMap<>(new OffsetsCheckpoint(storage).readCopy()) : stored;
-    checkpointLost = stored == null;
-    boolean agrees = checkpointLost || new OffsetsCheckpoint(storage).reconcile(checkpoint);
+    Checkpoint found = readCheckpoint();
     if (!isMarked && !isNew) {
       LOG.info(
           "recovering log directory after an unclean stop path={} logs={}",
@@ -134,12 +131,11 @@ final class DirectoryOpener {
           checkpoint.size());
     }
     journal = runtime.journal().open(isMarked, this::createAgain, runtime.parallel());
-    boolean clean = isMarked && agrees && !runtime.journal().wasRunning();
-    if (isMarked && !clean) {
+    lastStop = LastStop.judge(isMarked, found, runtime.journal().wasRunning());
+    if (isMarked && lastStop == LastStop.CRASH) {
       LOG.warn(
           "checking the logs as after a crash, because {} path={}",
-          agrees
-              ? CLEAN_FILE + " is older than the journal"
+          found == Checkpoint.INTACT ? CLEAN_FILE + " is older than the journal"
               : OffsetsCheckpoint.FILE + " differs from its copy",
           storage.describe());
     }
@@ -151,26 +147,31 @@ final class DirectoryOpener {
       storage.delete(CLEAN_FILE);
       storage.syncDirectory("");
     }
+  }
 
-    boolean isExact = clean && !checkpointLost;
+  void open(DirectoryRuntime runtime) throws IOException {
+    long startNanos = clock.monotonicNanos();
+    boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
+    resumeFromLastStop(runtime, isNew);
+    boolean clean = lastStop == LastStop.CLEAN;
     AtomicInteger count = new AtomicInteger();
     List<String> names = storage.list("");
-    KeptLogs kept = runtime.catalog().kept();
-    kept.findAmong(names);
+    SetAsideLogs setAside = runtime.catalog().setAsideLogs();
+    setAside.findAmong(names);
     // The directory that such an entry names may belong to a new topic.
-    checkpoint.values().removeIf(entry -> kept.get(entry.id()) != null);
+    checkpoint.values().removeIf(entry -> setAside.get(entry.id()) != null);
     ParallelWork parallel = runtime.parallel();
     long total = names.stream().filter(DirectoryOpener::looksLikePartition).count();
     OpeningProgress progress = new OpeningProgress(clock, storage.describe(), total, startNanos);
     parallel.forEach(
         names,
         name -> {
-          boolean isKnownLog = isExact && checkpoint.containsKey(name);
+          boolean isKnownLog = clean && checkpoint.containsKey(name);
           if (isErased(name)) {
             storage.deleteContents(name);
           } else if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
             storage.delete(name);
-          } else if (looksLikePartition(name) && open(runtime, name, isExact, checkpoint)) {
+          } else if (looksLikePartition(name) && open(runtime, name)) {
             count.incrementAndGet();
             progress.logDone();
           }
@@ -179,9 +180,9 @@ final class DirectoryOpener {
     journal.failures().keySet().stream()
         .filter(name -> !names.contains(name))
         .forEach(unreadable::add);
-    findMissing(runtime, names, checkpoint.values());
+    findMissing(runtime, names);
     storage.syncDirectory("");
-    if (!isExact) {
+    if (!clean) {
       // After an interrupted truncation, a log may end below its checkpointed recovery point. New
       // appends must not count as flushed.
       runtime.checkpointNow();
@@ -227,9 +228,9 @@ final class DirectoryOpener {
    * explains nothing, because it can be much older than the missing log.
    */
   private void findMissing(
-      DirectoryRuntime runtime, List<String> names, Collection<OffsetsCheckpoint.Entry> checkpoint)
+      DirectoryRuntime runtime, List<String> names)
       throws IOException {
-    for (OffsetsCheckpoint.Entry known : checkpoint) {
+    for (OffsetsCheckpoint.Entry known : checkpoint.values()) {
       TopicPartitionId id = known.id();
 
       if (known.recoveryPoint() > known.logStart()
@@ -289,87 +290,90 @@ final class DirectoryOpener {
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 
-  /**
-   * Opens a log, and returns whether it is in service. Runs for several logs in parallel.
-   *
-   * @param clean whether the checkpoint is that of a clean stop, and so names exactly the logs that
-   *     are here
-   */
-  private boolean open(
-      DirectoryRuntime runtime,
-      String name,
-      boolean clean,
-      Map<String, OffsetsCheckpoint.Entry> checkpoint)
-      throws IOException {
+  /** Opens a log, and returns whether it is in service. Runs for several logs in parallel. */
+  private boolean open(DirectoryRuntime runtime, String name) throws IOException {
     OffsetsCheckpoint.Entry known = checkpoint.get(name);
-    OffsetsCheckpoint.Entry flushed =
-        known != null && known.recoveryPoint() > 0 ? known : null; // must not be discarded
-    TopicPartitionId id = null;
-    Occupant occupant = Occupant.FOREIGN;
     IOException notRestored = journal.failures().get(name);
+    if (notRestored != null && !(notRestored instanceof DamagedSegmentException)) {
+      cannotRead(runtime, name, notRestored);
+      return false;
+    }
+    FoundLog found;
     try {
-      if (notRestored != null && !(notRestored instanceof DamagedSegmentException)) {
-        throw notRestored;
-      }
-      if (storage.isDirectory(name)) {
-        id = PartitionMetadata.read(storage, name);
-        occupant = id == null ? Occupant.of(storage, name) : Occupant.LOG;
-      }
-      if (id == null && clean && known != null && isLogOf(known, occupant)) {
-        id = known.id();
-        PartitionMetadata.restore(storage, id);
-      }
+      found = FoundLog.read(storage, name, lastStop, known, journal.durableEnds().containsKey(name));
     } catch (IOException e) {
-      if (flushed == null) {
-        LOG.warn(
-            "ignoring a directory that cannot be read path={}/{}", storage.describe(), name, e);
-        unreadable.add(name);
-        return false;
+      cannotRead(runtime, name, e);
+      return false;
+    }
+    switch (found.evidence().judge()) {
+      case OPEN -> {
+        return recover(runtime, name, Objects.requireNonNull(found.id()));
       }
-      refuse(runtime, flushed.id(), flushed, e.toString(), UNREADABLE);
-      return false;
-    }
-    if (id == null && flushed != null) {
-      String why = PartitionMetadata.FILE + " is missing or damaged. ";
-      refuse(runtime, flushed.id(), flushed, why + PartitionMetadata.remedy(flushed.id()), 0);
-      return false;
-    }
-    // After a crash, the topic may have been created again since the checkpoint.
-    if (id != null && flushed != null && !id.equals(flushed.id()) && (clean || hasNote(name))) {
-      String why = PartitionMetadata.FILE + " names another topic than the checkpoint. ";
-      leaveNote(name, occupant);
-      // Never rebuilt, because the records may be those of the other topic.
-      refuse(
-          runtime, flushed.id(), flushed, why + PartitionMetadata.remedy(flushed.id()), UNREADABLE);
-      return false;
-    }
-    if (id == null && mayHaveAcknowledgedRecords(name, occupant)) {
-      keepUnnamed(name, occupant);
-      return false;
-    }
-    if (id == null) {
-      if (occupant == Occupant.LOG && !LogRecovery.hasRecords(storage, name)) {
+      case RESTORE_ID -> {
+        TopicPartitionId id = Objects.requireNonNull(known).id();
+        return restoreId(runtime, id) && recover(runtime, name, id);
+      }
+      case DAMAGED -> refuseId(runtime, name, "is missing or damaged", 0);
+      case DISPUTED -> {
+        leaveNote(name, found.occupant());
+        refuseId(runtime, name, "names another topic than the checkpoint", UNREADABLE);
+      }
+      case UNNAMED -> leaveUnnamed(name, found.occupant());
+      case REMOVE -> {
         LOG.warn("removing a log that was never durable path={}/{}", storage.describe(), name);
         storage.delete(name);
-      } else {
-        LOG.warn(
-            "ignoring a directory that is not a partition's log path={}/{} found={}",
-            storage.describe(),
-            name,
-            occupant);
       }
+      case IGNORE ->
+          LOG.warn(
+              "ignoring a directory that is not a partition's log path={}/{} found={}",
+              storage.describe(),
+              name,
+              found.occupant());
+    }
+    return false;
+  }
+
+  private boolean restoreId(DirectoryRuntime runtime, TopicPartitionId id) {
+    try {
+      PartitionMetadata.restore(storage, id);
+      return true;
+    } catch (IOException e) {
+      cannotRead(runtime, id.directoryName(), e);
       return false;
     }
+  }
+
+  private void cannotRead(DirectoryRuntime runtime, String name, IOException failure) {
+    OffsetsCheckpoint.Entry known = checkpoint.get(name);
+    if (known != null && known.recoveryPoint() > 0) {
+      refuse(runtime, known.id(), known, failure.toString(), UNREADABLE);
+    } else {
+      LOG.warn("ignoring a directory that cannot be read path={}/{}", storage.describe(), name, failure);
+      unreadable.add(name);
+    }
+  }
+
+  private void refuseId(DirectoryRuntime runtime, String name, String problem, long damagedFrom) {
+    OffsetsCheckpoint.Entry known = Objects.requireNonNull(checkpoint.get(name));
+    String why = PartitionMetadata.FILE + " " + problem + ". " + PartitionMetadata.remedy(known.id());
+    refuse(runtime, known.id(), known, why, damagedFrom);
+  }
+
+  /** Recovers a log whose topic is known, and returns whether the log is in service. */
+  private boolean recover(DirectoryRuntime runtime, String name, TopicPartitionId id) throws IOException {
+    OffsetsCheckpoint.Entry known = checkpoint.get(name);
+    IOException notRestored = journal.failures().get(name);
+    boolean clean = lastStop == LastStop.CLEAN;
     long durableEnd = journal.durableEnds().getOrDefault(name, 0L);
     try {
-      KeptLog placeholder = runtime.catalog().kept().forgetPlaceholder(id);
+      SetAsideDirectory placeholder = runtime.catalog().setAsideLogs().forgetPlaceholder(id);
       if (placeholder != null) { // the operator has repaired the id
         storage.delete(placeholder.directory());
       }
       if (notRestored != null) {
         throw notRestored;
       }
-      if (checkpointLost) {
+      if (lastStop == LastStop.UNKNOWN) {
         durableEnd = Math.max(durableEnd, LogRecovery.indexedEnd(storage, name));
       }
       if (!clean && runtime.journal().wasDamaged()) {
@@ -403,29 +407,8 @@ final class DirectoryOpener {
     return false;
   }
 
-  /**
-   * Whether a directory without a readable {@link PartitionMetadata#FILE} is the log that a clean
-   * stop left. Without any such file, the segments may be those of another program.
-   */
-  private boolean isLogOf(OffsetsCheckpoint.Entry known, Occupant occupant) throws IOException {
-    return occupant == Occupant.LOG
-        || (occupant == Occupant.UNMARKED
-            && !hasNote(known.id().directoryName())
-            && LogRecovery.matches(storage, known));
-  }
-
-  /** For a directory without a readable {@link PartitionMetadata#FILE}. */
-  private boolean mayHaveAcknowledgedRecords(String name, Occupant occupant) throws IOException {
-    return journal.durableEnds().containsKey(name)
-        || (occupant.hasOnlyLogFiles() && hasNote(name))
-        || (occupant.hasOnlyLogFiles()
-            && LogRecovery.hasEpochs(storage, name)
-            && LogRecovery.hasRecords(storage, name))
-        || (occupant == Occupant.LOG && checkpointLost && LogRecovery.hasRecords(storage, name));
-  }
-
-  /** Leaves such a log alone, and tells later starts to do the same. */
-  private void keepUnnamed(String name, Occupant occupant) {
+  /** Leaves a log without a readable id alone, and tells later starts to do the same. */
+  private void leaveUnnamed(String name, Occupant occupant) {
     LOG.error(
         "ignoring a log that may have acknowledged records, because its {} is missing or damaged."
             + " Copy that file from another replica of the topic, write the two lines 'version: 0' and"
@@ -477,7 +460,7 @@ final class DirectoryOpener {
         "log " + storage.describe() + "/" + id.directoryName() + " cannot be recovered: " + why;
     LOG.error("{}", reason);
     LogDamage damage = damagedFrom == UNREADABLE ? null : new LogDamage(damagedFrom, why);
-    unopened.put(id, new Unopened(reason, damage, known));
+    unopened.put(id, new Refused(runtime, reason, damage, known));
     if (known != null) {
       runtime.remember(known);
     }

@@ -68,7 +68,7 @@ final class LogCatalog {
   private final TailCache tails;
   private final Checkpointer checkpointer;
   private final HeapBudget producerBudget;
-  private final KeptLogs kept;
+  private final SetAsideLogs setAsideLogs;
 
   LogCatalog(
       LogStorage storage,
@@ -89,15 +89,15 @@ final class LogCatalog {
     this.eraser = new LogEraser(storage, appendLoop, host, disk, shrinker);
     this.tails = tails;
     this.checkpointer = checkpointer;
-    this.kept = new KeptLogs(storage, clock, disk, eraser);
+    this.setAsideLogs = new SetAsideLogs(storage, clock, disk, eraser);
   }
 
-  Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<KeptLog> wanted) {
-    return kept.ends(wanted, producerBudget);
+  Map<TopicPartitionId, EpochEnd> setAsideEnds(Predicate<SetAsideDirectory> wanted) {
+    return setAsideLogs.ends(wanted, producerBudget);
   }
 
-  KeptLogs kept() {
-    return kept;
+  SetAsideLogs setAsideLogs() {
+    return setAsideLogs;
   }
 
   @Nullable SegmentedLog log(String directoryName) {
@@ -152,10 +152,10 @@ final class LogCatalog {
     }
   }
 
-  /** Whether only a placeholder is kept, and a repair by hand can still bring back the log. */
+  /** Whether only a placeholder was set aside, and a repair by hand can still bring back the log. */
   boolean awaitsRepair(TopicPartitionId id) {
     try {
-      return mayHaveUnnamedLog(id) && kept.hasPlaceholder(id);
+      return mayHaveUnnamedLog(id) && setAsideLogs.hasPlaceholder(id);
     } catch (IOException e) {
       return true;
     }
@@ -232,7 +232,7 @@ final class LogCatalog {
     Occupant occupant = occupantOf(id);
     releaseJournal(name);
     if (occupant.hasOnlyLogFiles()) {
-      moveAway(name, id);
+      setAsideOccupant(name, id);
     }
     try {
       checkpointer.forget(name);
@@ -276,22 +276,22 @@ final class LogCatalog {
     }
   }
 
-  private void moveAway(String name, TopicPartitionId inTheWayOf) {
+  private void setAsideOccupant(String name, TopicPartitionId inTheWayOf) {
     try {
       TopicPartitionId other = PartitionMetadata.read(storage, name);
       if (other != null) {
-        kept.putAside(name, OffsetsCheckpoint.Entry.unknown(other), Reason.UNKNOWN);
+        setAsideLogs.add(name, OffsetsCheckpoint.Entry.unknown(other), Reason.UNKNOWN);
         return;
       }
-      String aside = DirectoryOpener.strayName(storage, inTheWayOf);
+      String aside = DirectoryOpener.setAsideName(storage, inTheWayOf);
       LOG.warn(
-          "moving files away from the path of a replica's log partition={} path={} to={}",
+          "setting aside the files at the path of a replica's log partition={} path={} to={}",
           inTheWayOf,
           path(name),
           aside);
       storage.delete(AtomicFile.join(name, SetAsideNote.FILE));
       storage.rename(name, aside);
-      kept.findAmong(List.of(aside));
+      setAsideLogs.findAmong(List.of(aside));
     } catch (IOException e) { // not a disk failure: the path may be a mount point
       throw new LogStorageException(
           "cannot create log " + path(name) + ": the existing files cannot be set aside: " + e, e);
@@ -550,10 +550,10 @@ final class LogCatalog {
   }
 
   /** Sets aside the older of two logs of a replica, before the service begins. */
-  void setAside(SegmentedLog log) throws IOException {
+  void setAsideDuplicate(SegmentedLog log) throws IOException {
     logs.remove(log.directory(), log);
     log.closeFiles();
-    kept.putAside(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED);
+    setAsideLogs.add(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED);
     checkpointer.write(checkpointer.gather(logs(), copies())); // or the log would count as lost
   }
 
@@ -571,14 +571,14 @@ final class LogCatalog {
     return delete(log, log.config().fileDeleteDelayMs());
   }
 
-  /** Turns a log that nothing writes to into a {@link KeptLog}, which frees its name. */
-  void keep(SegmentedLog log, Reason reason) {
+  /** Turns a log that nothing writes to into a {@link SetAsideDirectory}, which frees its name. */
+  void setAside(SegmentedLog log, Reason reason) {
     String name = log.directory();
     releaseJournal(name); // a replay would not find the files
     log.retire("log " + log.id() + " was deleted", true);
     CompletableFuture<Void> closed = new CompletableFuture<>();
     try {
-      kept.putAside(name, log.lastCheckpointEntry(), log.logEndOffset(), reason, closed);
+      setAsideLogs.add(name, log.lastCheckpointEntry(), log.logEndOffset(), reason, closed);
     } catch (IOException e) {
       disk.failed(e);
       throw new LogStorageException("cannot rename log " + path(name) + ": " + e.getMessage(), e);
@@ -586,7 +586,7 @@ final class LogCatalog {
     logs.remove(name, log);
     eraser.beginLeaving(name);
     appendLoop.execute(log::dropTail);
-    // Once the kept log is erased, its entry in an old checkpoint would look like a lost log.
+    // Once the set-aside log is erased, its entry in an old checkpoint would look like a lost log.
     appendLoop.execute(() -> host.checkpointSoon(() -> {}));
     disk.runLater(
         () -> {
@@ -598,10 +598,10 @@ final class LogCatalog {
   }
 
   /**
-   * As {@link #keep}, for a log that could not be opened. With its checkpoint entry, the damage is
+   * As {@link #setAside}, for a log that could not be opened. With its checkpoint entry, the damage is
    * found again if the log is reopened.
    */
-  void keepUnopened(OffsetsCheckpoint.Entry known, Reason reason) {
+  void setAsideUnopened(OffsetsCheckpoint.Entry known, Reason reason) {
     String name = known.id().directoryName();
     if (isDisputed(known.id())) {
       throw new LogStorageException(
@@ -615,7 +615,7 @@ final class LogCatalog {
         storage.createDirectory(name); // or an undelete would start a missing log at offset 0
       }
       if (logs.get(name) == null && storage.exists(name)) {
-        kept.putAside(name, known, reason);
+        setAsideLogs.add(name, known, reason);
       }
     } catch (IOException e) { // not a disk failure: the log was already unreadable
       throw new LogStorageException("cannot rename log " + path(name) + ": " + e.getMessage(), e);
@@ -625,22 +625,22 @@ final class LogCatalog {
     appendLoop.execute(() -> host.checkpointSoon(() -> disk.run(() -> eraser.endLeaving(name))));
   }
 
-  /** Takes a kept log into service again. It is recovered as after a kill. */
-  SegmentedLog reopen(KeptLog aside, TopicPartitionId id, LogConfig logConfig)
+  /** Takes a set-aside log into service again. It is recovered as after a kill. */
+  SegmentedLog reopen(SetAsideDirectory aside, TopicPartitionId id, LogConfig logConfig)
       throws DamagedSegmentException {
     String name = id.directoryName();
     Occupant occupant = occupantOf(id);
     releaseJournal(name);
     if (occupant != Occupant.NOBODY) {
-      moveAway(name, id);
+      setAsideOccupant(name, id);
     }
     try {
-      OffsetsCheckpoint.Entry known = kept.entryOf(aside, id);
+      OffsetsCheckpoint.Entry known = setAsideLogs.entryOf(aside, id);
       checkpointer.remember(known);
       if (known.logStart() > 0) { // or a crash would bring back the records before it
         checkpointer.writeEntry(known);
       }
-      kept.moveBack(aside, id);
+      setAsideLogs.moveBack(aside, id);
       SegmentedLog log =
           new SegmentedLog(stateOf(id, logConfig, recover(known, logConfig)), appendLoop, host);
       logs.put(name, log);

@@ -115,11 +115,11 @@ final class LogEraser {
     return done;
   }
 
-  void eraseKept(KeptLog log) {
+  void eraseSetAside(SetAsideDirectory log) {
     String directory = log.directory();
     disk.run(
         () -> {
-          LOG.info("erasing a kept log partition={} path={}", log.id(), path(directory));
+          LOG.info("erasing a set-aside log partition={} path={}", log.id(), path(directory));
           shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
         });
   }

@@ -437,7 +437,7 @@ public final class LogRecovery {
    * syncs the root.
    */
   private void makeDurable() throws IOException {
-    // A kept log has its id in its name, and an undelete replaces a missing file.
+    // A set-aside log has its id in its name, and an undelete replaces a missing file.
     if (storage.exists(AtomicFile.join(directory, PartitionMetadata.FILE))) {
       PartitionMetadata.force(storage, directory);
     }

@@ -61,7 +61,7 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
         damaged.putIfAbsent(log.id(), damage);
       }
     }
-    damaged.keySet().removeIf(this::isStray);
+    damaged.keySet().removeIf(this::hasNoPartition);
     damaged.forEach((id, damage) -> out.accept(damaged(id, damage)));
 
     TopicsImage topics = image.get().topics();
@@ -96,7 +96,7 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
                     : Phrases.bytes(bytes)));
   }
 
-  private boolean isStray(TopicPartitionId id) {
+  private boolean hasNoPartition(TopicPartitionId id) {
     return image.get().topics().partition(id.topicId(), id.partition()) == null;
   }
 }

@@ -133,7 +133,7 @@ class NodeFindingsTest {
     LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
     var id = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
     logs.getOrCreate(id, LogConfig.DEFAULT);
-    logs.keepUnknown(id);
+    logs.setAsideAsUnknown(id);
     findings.add("its replicas", new LogFindings(1, logs, () -> MetadataImage.EMPTY)::replicas);
     assertThat(checks()).isEqualTo("stray-logs");
 

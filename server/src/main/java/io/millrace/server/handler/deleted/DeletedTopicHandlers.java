@@ -58,7 +58,7 @@ public final class DeletedTopicHandlers {
   private final ControllerCalls controller;
   private final PartitionRegistry registry;
   private final BrokerDialer brokers;
-  private final KeptLogsHandler ownLogs;
+  private final SetAsideLogsHandler ownLogs;
   private final Clock clock;
   private final boolean deleteEnabled;
 
@@ -73,7 +73,7 @@ public final class DeletedTopicHandlers {
     this.controller = new ControllerCalls(metadata);
     this.registry = registry;
     this.brokers = brokers;
-    this.ownLogs = new KeptLogsHandler(logs, registry, metadata::image);
+    this.ownLogs = new SetAsideLogsHandler(logs, registry, metadata::image);
     this.clock = clock;
     this.deleteEnabled = config.topics().deleteEnabled();
   }
@@ -93,7 +93,7 @@ public final class DeletedTopicHandlers {
   }
 
   private CompletableFuture<Reply> list(RequestContext context) {
-    return KeptLogSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
+    return SetAsideSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
         .thenApply(
             survey ->
                 Reply.of(
@@ -120,7 +120,7 @@ public final class DeletedTopicHandlers {
     if (isRepeated || (sameName != null && !UndeleteTopic.mayLackRecords(sameName, image))) {
       return send(context, new UndeleteTopic(id, replace), request);
     }
-    return KeptLogSurvey.take(brokers, ownLogs, id, SURVEY_TIMEOUT)
+    return SetAsideSurvey.take(brokers, ownLogs, id, SURVEY_TIMEOUT)
         .thenCompose(
             survey -> {
               Result problem = problem(survey, request, name);
@@ -168,7 +168,7 @@ public final class DeletedTopicHandlers {
 
   /** A log that is left out could be the newest, and would then be erased as a moved one. */
   private @Nullable Result problem(
-      KeptLogSurvey survey, UndeleteTopicRequest request, String name) {
+      SetAsideSurvey survey, UndeleteTopicRequest request, String name) {
     if (!isListed(survey, request.topic(), request.topicId())) {
       return invalid(
           "no deleted topic "
@@ -231,7 +231,7 @@ public final class DeletedTopicHandlers {
     if (deleted != null) {
       return send(context, new PurgeTopics(Map.of(id, deleted.deletedMs())), request);
     }
-    return KeptLogSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
+    return SetAsideSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
         .thenCompose(
             survey -> {
               if (isListed(survey, request.topic(), id)) {
@@ -274,7 +274,7 @@ public final class DeletedTopicHandlers {
   }
 
   /** As {@link #findDeleted}, but also among the topics that only the brokers know. */
-  private boolean isListed(KeptLogSurvey survey, String name, Uuid id) {
+  private boolean isListed(SetAsideSurvey survey, String name, Uuid id) {
     return survey.topics(metadata.image().topics()).stream()
         .anyMatch(topic -> topic.topicId().equals(id) && topic.topic().equals(name));
   }

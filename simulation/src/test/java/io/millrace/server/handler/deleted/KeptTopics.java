@@ -20,7 +20,7 @@ public final class KeptTopics {
 
   private final Uuid topicId;
   private final Map<Integer, DescribeKeptLogsResponse> answers = new TreeMap<>();
-  private final KeptLogSurvey survey = new KeptLogSurvey(answers, Set.of());
+  private final SetAsideSurvey survey = new SetAsideSurvey(answers, Set.of());
 
   /**
    * @param topicId the topic to undelete, or zero to list all
@@ -31,7 +31,7 @@ public final class KeptTopics {
 
   /** Every broker must be asked. */
   public void ask(LogManager logs, PartitionRegistry registry, MetadataImage image) {
-    answers.put(registry.nodeId(), new KeptLogsHandler(logs, registry, () -> image).read(topicId));
+    answers.put(registry.nodeId(), new SetAsideLogsHandler(logs, registry, () -> image).read(topicId));
   }
 
   public List<KeptTopic> list(MetadataImage image) {

@@ -39,11 +39,11 @@ import java.util.stream.Collectors;
  * @param answers by broker
  * @param silent the brokers that are down, did not answer, or have a disk out of service
  */
-record KeptLogSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer> silent) {
+record SetAsideSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer> silent) {
 
   /** Asks every broker. Never fails. */
-  static CompletableFuture<KeptLogSurvey> take(
-      BrokerDialer brokers, KeptLogsHandler own, Uuid topicId, Duration timeout) {
+  static CompletableFuture<SetAsideSurvey> take(
+      BrokerDialer brokers, SetAsideLogsHandler own, Uuid topicId, Duration timeout) {
     var config = ConnectionConfig.withClientId("kept-logs").withConnectTimeout(timeout);
     Map<Integer, CompletableFuture<Optional<DescribeKeptLogsResponse>>> calls = new TreeMap<>();
     for (BrokerImage broker : brokers.image().get().cluster().brokers().values()) {
@@ -71,7 +71,7 @@ record KeptLogSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Integer
               calls.forEach((id, call) -> call.join().ifPresent(one -> answers.put(id, one)));
               Set<Integer> silent = new TreeSet<>(calls.keySet());
               silent.removeIf(id -> answers.containsKey(id) && answers.get(id).allDisksOnline());
-              return new KeptLogSurvey(answers, silent);
+              return new SetAsideSurvey(answers, silent);
             });
   }
 

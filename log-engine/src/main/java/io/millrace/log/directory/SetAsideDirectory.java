@@ -15,15 +15,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed log that has given up its directory name.
+ * The directory of a log that was set aside: the log is closed, and has given up its name.
  *
- * <p>The log of a deleted topic has its checkpoint entry in its new name, so that one rename puts
+ * <p>The log of a deleted topic has its checkpoint entry in its new name, so that one rename sets
  * it aside. Any other is named {@code stray.*-stray}, which no earlier release removes, and has the
  * entry in its note.
  *
  * @param note made up from the name of the directory if the file is missing or damaged
  */
-record KeptLog(String directory, SetAsideNote note) {
+record SetAsideDirectory(String directory, SetAsideNote note) {
   private static final String ID = "([\\w-]{21}[AQgw])";
   private static final Pattern DELETED =
       Pattern.compile("deleted\\." + ID + "\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)-delete");
@@ -37,9 +37,9 @@ record KeptLog(String directory, SetAsideNote note) {
     }
   }
 
-  static KeptLog ofDeletedTopic(SetAsideNote note) {
+  static SetAsideDirectory ofDeletedTopic(SetAsideNote note) {
     OffsetsCheckpoint.Entry known = note.known();
-    return new KeptLog(
+    return new SetAsideDirectory(
         String.format(
             Locale.ROOT,
             "deleted.%s.%d.%d.%d.%d.%d-delete",
@@ -70,8 +70,8 @@ record KeptLog(String directory, SetAsideNote note) {
     }
   }
 
-  /** Null if the directory is not a kept log. */
-  static @Nullable KeptLog read(LogStorage storage, String directory) throws IOException {
+  /** Null if the directory is not a set-aside log. */
+  static @Nullable SetAsideDirectory read(LogStorage storage, String directory) throws IOException {
     OffsetsCheckpoint.Entry inName = parse(directory);
     Matcher stray = STRAY.matcher(directory);
     if (inName == null && !stray.matches()) {
@@ -84,14 +84,14 @@ record KeptLog(String directory, SetAsideNote note) {
           note != null
               && note.listedAs().equals(topicId)
               && ofDeletedTopic(note).directory.equals(directory);
-      return new KeptLog(
+      return new SetAsideDirectory(
           directory,
           note != null && fits
               ? note
               : new SetAsideNote(topicId, inName, inName.recoveryPoint(), 0));
     }
     if (note != null && note.known().id().topicId().toString().equals(stray.group(1))) {
-      return new KeptLog(directory, note);
+      return new SetAsideDirectory(directory, note);
     }
     if (!Occupant.of(storage, directory).hasOnlyLogFiles()
         || !LogRecovery.hasRecords(storage, directory)) {
@@ -102,7 +102,7 @@ record KeptLog(String directory, SetAsideNote note) {
     Uuid listedAs = derivedId(directory + " " + sinceMs);
     var known =
         OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
-    return new KeptLog(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
+    return new SetAsideDirectory(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
   }
 
   /** A topic id that depends only on the text. It never starts with a dash, as an option does. */

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tells which logs this broker has set aside. Any thread; reads the disks on another. */
-final class KeptLogsHandler {
+final class SetAsideLogsHandler {
   private static final int MAX_WAITING = 64;
 
   private final LogManager logs;
@@ -28,7 +28,7 @@ final class KeptLogsHandler {
   private final Supplier<MetadataImage> image;
   private final Executor thread = new IdleThreadExecutor("kept-logs", 1, MAX_WAITING);
 
-  KeptLogsHandler(LogManager logs, PartitionRegistry registry, Supplier<MetadataImage> image) {
+  SetAsideLogsHandler(LogManager logs, PartitionRegistry registry, Supplier<MetadataImage> image) {
     this.logs = logs;
     this.registry = registry;
     this.image = image;
@@ -52,7 +52,7 @@ final class KeptLogsHandler {
             .filter(wanted)
             .distinct()
             .toList();
-    Map<TopicPartitionId, EpochEnd> ends = all ? Map.of() : logs.keptEnds(wanted);
+    Map<TopicPartitionId, EpochEnd> ends = all ? Map.of() : logs.setAsideEnds(wanted);
     return DescribeKeptLogsResponse.builder()
         .allDisksOnline(logs.offlineDirectories().isEmpty())
         .openTopics(open)

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link KeptLog}s of a directory. Changed under the lock of the manager; any thread reads. */
-final class KeptLogs {
-  private static final Logger LOG = LoggerFactory.getLogger(KeptLogs.class);
+/** The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager; any thread reads. */
+final class SetAsideLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
   private static final CompletableFuture<Void> CLOSED = CompletableFuture.completedFuture(null);
 
   private static final class Entry {
-    final KeptLog log;
+    final SetAsideDirectory log;
 
     /** Completes when the last readers have had their time. */
     final CompletableFuture<Void> closed;
@@ -49,13 +49,13 @@ final class KeptLogs {
     /** Known after the log was read once. */
     EpochEnd end = EpochEnd.UNKNOWN;
 
-    Entry(KeptLog log, CompletableFuture<Void> closed) {
+    Entry(SetAsideDirectory log, CompletableFuture<Void> closed) {
       this.log = log;
       this.closed = closed;
     }
   }
 
-  private final Map<KeptLog.Key, Entry> entries = new ConcurrentHashMap<>();
+  private final Map<SetAsideDirectory.Key, Entry> entries = new ConcurrentHashMap<>();
 
   /** New ids whose logs were undeleted or purged in this run. They are not given out again. */
   private final Set<Uuid> retiredIds = new HashSet<>();
@@ -68,7 +68,7 @@ final class KeptLogs {
   /** Gives the logs of one topic that are superseded in one run of the node the same new id. */
   private final long openedMs;
 
-  KeptLogs(LogStorage storage, Clock clock, FlushLoopWork disk, LogEraser eraser) {
+  SetAsideLogs(LogStorage storage, Clock clock, FlushLoopWork disk, LogEraser eraser) {
     this.storage = storage;
     this.clock = clock;
     this.disk = disk;
@@ -80,9 +80,9 @@ final class KeptLogs {
   void findAmong(List<String> names) {
     for (String name : names) {
       try {
-        KeptLog log = KeptLog.read(storage, name);
+        SetAsideDirectory log = SetAsideDirectory.read(storage, name);
         if (log != null) {
-          entries.putIfAbsent(KeptLog.Key.of(log.id()), new Entry(log, CLOSED));
+          entries.putIfAbsent(SetAsideDirectory.Key.of(log.id()), new Entry(log, CLOSED));
         }
       } catch (IOException e) {
         LOG.warn("cannot read a log that was set aside path={}/{}", storage.describe(), name, e);
@@ -90,14 +90,14 @@ final class KeptLogs {
     }
   }
 
-  @Nullable KeptLog get(TopicPartitionId id) {
-    Entry entry = entries.get(KeptLog.Key.of(id));
+  @Nullable SetAsideDirectory get(TopicPartitionId id) {
+    Entry entry = entries.get(SetAsideDirectory.Key.of(id));
     return entry == null ? null : entry.log;
   }
 
   /** As the other method, for a log without open files. */
-  void putAside(String directory, OffsetsCheckpoint.Entry known, Reason reason) throws IOException {
-    putAside(directory, known, known.recoveryPoint(), reason, CLOSED);
+  void add(String directory, OffsetsCheckpoint.Entry known, Reason reason) throws IOException {
+    add(directory, known, known.recoveryPoint(), reason, CLOSED);
   }
 
   /**
@@ -105,7 +105,7 @@ final class KeptLogs {
    *
    * @param closed completes when its files are closed
    */
-  void putAside(
+  void add(
       String directory,
       OffsetsCheckpoint.Entry known,
       long endOffset,
@@ -117,20 +117,20 @@ final class KeptLogs {
     var note =
         new SetAsideNote(
             needsNewId ? unusedId(id) : id.topicId(), known, endOffset, clock.wallMillis());
-    KeptLog log;
+    SetAsideDirectory log;
     if (reason == Reason.DELETED && !needsNewId) {
-      log = KeptLog.ofDeletedTopic(note);
+      log = SetAsideDirectory.ofDeletedTopic(note);
       writeIfPossible(note, directory);
     } else {
-      log = new KeptLog(DirectoryOpener.strayName(storage, id), note);
+      log = new SetAsideDirectory(DirectoryOpener.setAsideName(storage, id), note);
       note.write(storage, directory, true);
     }
     storage.rename(directory, log.directory());
     storage.syncDirectory(""); // before a checkpoint leaves out the log
-    entries.put(KeptLog.Key.of(log.id()), new Entry(log, closed));
+    entries.put(SetAsideDirectory.Key.of(log.id()), new Entry(log, closed));
     String path = storage.describe() + "/" + log.directory();
     if (log.reason() == Reason.DELETED) {
-      LOG.info("keeping the log of a deleted topic partition={} path={}", id, path);
+      LOG.info("set the log of a deleted topic aside partition={} path={}", id, path);
     } else {
       LOG.warn(
           "set a log aside, because {}; 'millrace topics list --deleted' shows it partition={} listedAs={} path={}",
@@ -148,7 +148,7 @@ final class KeptLogs {
    */
   void addPlaceholder(TopicPartitionId id) {
     var note = new SetAsideNote(id.topicId(), placeholderEntry(id), 0, clock.wallMillis());
-    KeptLog log = KeptLog.ofDeletedTopic(note);
+    SetAsideDirectory log = SetAsideDirectory.ofDeletedTopic(note);
     try {
       storage.createDirectory(log.directory());
       writeIfPossible(note, log.directory());
@@ -157,7 +157,7 @@ final class KeptLogs {
       disk.failed(e);
       throw new LogStorageException("cannot create " + log.directory() + ": " + e.getMessage(), e);
     }
-    entries.put(KeptLog.Key.of(id), new Entry(log, CLOSED));
+    entries.put(SetAsideDirectory.Key.of(id), new Entry(log, CLOSED));
     LOG.warn(
         "the log of a deleted topic counts as damaged until its directory is repaired partition={} path={}/{}",
         id,
@@ -170,7 +170,7 @@ final class KeptLogs {
   }
 
   boolean hasPlaceholder(TopicPartitionId id) throws IOException {
-    KeptLog log = get(id);
+    SetAsideDirectory log = get(id);
     return log != null
         && log.reason() == Reason.DELETED
         && log.entry(id).equals(placeholderEntry(id))
@@ -178,8 +178,8 @@ final class KeptLogs {
   }
 
   /** Returns the placeholder that it has taken off the list, or null if the log has none. */
-  @Nullable KeptLog forgetPlaceholder(TopicPartitionId id) throws IOException {
-    KeptLog log = get(id);
+  @Nullable SetAsideDirectory forgetPlaceholder(TopicPartitionId id) throws IOException {
+    SetAsideDirectory log = get(id);
     if (log == null || !hasPlaceholder(id)) {
       return null;
     }
@@ -199,23 +199,23 @@ final class KeptLogs {
   private Uuid unusedId(TopicPartitionId id) {
     for (int attempt = 0; ; attempt++) {
       Uuid next =
-          KeptLog.derivedId(storage.describe() + id.topicId() + " " + openedMs + " " + attempt);
+          SetAsideDirectory.derivedId(storage.describe() + id.topicId() + " " + openedMs + " " + attempt);
       if (!retiredIds.contains(next)
-          && !entries.containsKey(new KeptLog.Key(next, id.partition()))) {
+          && !entries.containsKey(new SetAsideDirectory.Key(next, id.partition()))) {
         return next;
       }
     }
   }
 
-  private void remove(KeptLog log) {
-    entries.remove(KeptLog.Key.of(log.id()));
+  private void remove(SetAsideDirectory log) {
+    entries.remove(SetAsideDirectory.Key.of(log.id()));
     if (log.reason() == Reason.SUPERSEDED) {
       retiredIds.add(log.id().topicId());
     }
   }
 
   /** Gives the directory the name of a log again, durably. */
-  void moveBack(KeptLog log, TopicPartitionId id) throws IOException {
+  void moveBack(SetAsideDirectory log, TopicPartitionId id) throws IOException {
     if (log.reason() == Reason.SUPERSEDED) {
       // Before the rename: after a crash, the directory must not pass for a log of the former id.
       PartitionMetadata.replace(storage, log.directory(), id.topicId());
@@ -229,15 +229,15 @@ final class KeptLogs {
     storage.delete(AtomicFile.join(id.directoryName(), SetAsideNote.FILE));
   }
 
-  /** Gives a kept log a new topic id, if it is here. */
+  /** Gives a set-aside log a new topic id, if it is here. */
   void supersede(TopicPartitionId id) {
-    Entry entry = entries.get(KeptLog.Key.of(id));
+    Entry entry = entries.get(SetAsideDirectory.Key.of(id));
     if (entry == null || entry.log.reason() == Reason.SUPERSEDED) {
       return;
     }
     SetAsideNote note = entry.log.note();
     try {
-      putAside(
+      add(
           entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
       remove(entry.log);
     } catch (IOException e) {
@@ -256,12 +256,12 @@ final class KeptLogs {
   }
 
   private SetAsideLog describe(Entry entry) {
-    KeptLog log = entry.log;
+    SetAsideDirectory log = entry.log;
     if (entry.bytes < 0) {
       try {
         entry.bytes = bytesIn(log.directory());
       } catch (IOException e) { // it may have been erased or opened just now
-        LOG.debug("cannot measure a kept log path={}", log.directory(), e);
+        LOG.debug("cannot measure a set-aside log path={}", log.directory(), e);
       }
     }
     return new SetAsideLog(
@@ -289,7 +289,7 @@ final class KeptLogs {
   }
 
   /** See {@link io.millrace.log.LogManager#keptEnds}. */
-  Map<TopicPartitionId, EpochEnd> ends(Predicate<KeptLog> wanted, HeapBudget producers) {
+  Map<TopicPartitionId, EpochEnd> ends(Predicate<SetAsideDirectory> wanted, HeapBudget producers) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Entry entry : entries.values()) {
       if (wanted.test(entry.log)) {
@@ -306,11 +306,11 @@ final class KeptLogs {
    * The checkpoint entry with which a log is recovered. A note may be missing, so the indexes show
    * too what was flushed; otherwise old damage would pass for a torn write, and cut off the log.
    */
-  OffsetsCheckpoint.Entry entryOf(KeptLog log, TopicPartitionId id) throws IOException {
+  OffsetsCheckpoint.Entry entryOf(SetAsideDirectory log, TopicPartitionId id) throws IOException {
     return log.entry(id).flushedTo(LogRecovery.indexedEnd(storage, log.directory()));
   }
 
-  private EpochEnd endOf(KeptLog log, HeapBudget producers) {
+  private EpochEnd endOf(SetAsideDirectory log, HeapBudget producers) {
     TopicPartitionId id = log.id();
     try {
       return new LogRecovery(
@@ -324,7 +324,7 @@ final class KeptLogs {
               clock.wallMillis())
           .findEnd(producers);
     } catch (IOException e) {
-      LOG.warn("cannot read a kept log path={}/{}", storage.describe(), log.directory(), e);
+      LOG.warn("cannot read a set-aside log path={}/{}", storage.describe(), log.directory(), e);
       return EpochEnd.UNKNOWN;
     }
   }
@@ -351,11 +351,11 @@ final class KeptLogs {
   }
 
   /** Returns the name that the directory has afterwards. */
-  private String renameForErasure(KeptLog log) {
+  private String renameForErasure(SetAsideDirectory log) {
     TopicPartitionId id = log.id();
     String directory = log.directory();
     // The next start removes this directory. The real topic id would mark a newer log as erased.
-    Uuid unused = KeptLog.derivedId(directory + " " + clock.monotonicNanos());
+    Uuid unused = SetAsideDirectory.derivedId(directory + " " + clock.monotonicNanos());
     String erased =
         DirectoryOpener.deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
     try {
@@ -372,7 +372,7 @@ final class KeptLogs {
     remove(entry.log);
     entry
         .closed
-        .thenRun(() -> eraser.eraseKept(new KeptLog(directory, entry.log.note())))
+        .thenRun(() -> eraser.eraseSetAside(new SetAsideDirectory(directory, entry.log.note())))
         .exceptionally(TaskFailures::reportIfBug);
   }
 }

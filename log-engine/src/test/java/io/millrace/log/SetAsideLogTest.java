@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class KeptLogTest {
+class SetAsideLogTest {
   private static final TopicPartitionId SUCCESSOR =
       new TopicPartitionId(new Uuid(9, 9), ID.topic(), ID.partition());
 
@@ -52,7 +52,7 @@ class KeptLogTest {
     fixture.run();
   }
 
-  private static List<String> keptDirectories(LogFixture fixture) throws IOException {
+  private static List<String> setAsideDirectories(LogFixture fixture) throws IOException {
     return fixture.disk.list("").stream().filter(name -> name.startsWith("deleted.")).toList();
   }
 
@@ -104,22 +104,22 @@ class KeptLogTest {
   }
 
   @Test
-  void keptLog_staysUntilItIsErased() throws IOException {
+  void setAsideLog_staysUntilItIsErased() throws IOException {
     LogFixture fixture = written();
     keep(fixture);
     fixture.clock.advanceMillis(Duration.ofDays(30).toMillis());
     fixture.manager.eraseKept((topic, partition) -> false);
     fixture.run();
-    assertThat(keptDirectories(fixture)).hasSize(1);
+    assertThat(setAsideDirectories(fixture)).hasSize(1);
 
     fixture.manager.eraseKept((topic, partition) -> topic.equals(ID.topicId()));
     fixture.run();
-    assertThat(keptDirectories(fixture)).isEmpty();
+    assertThat(setAsideDirectories(fixture)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void erasedKeptLog_isNotReportedAsMissingAfterACrash(boolean purged) throws IOException {
+  void erasedSetAsideLog_isNotReportedAsMissingAfterACrash(boolean purged) throws IOException {
     LogFixture fixture = written("file.delete.delay.ms", "0");
     keep(fixture);
 
@@ -129,7 +129,7 @@ class KeptLogTest {
       fixture.manager.eraseKept((topic, partition) -> true);
     }
     fixture.run();
-    assertThat(keptDirectories(fixture)).isEmpty();
+    assertThat(setAsideDirectories(fixture)).isEmpty();
     fixture.disk.kill();
     fixture.reopenDirectory();
 
@@ -165,7 +165,7 @@ class KeptLogTest {
 
   /** The replica has moved away and back, and the broker dies before the old files are gone. */
   @Test
-  void erasedKeptLog_doesNotComeBack_inPlaceOfANewerLog() {
+  void erasedSetAsideLog_doesNotComeBack_inPlaceOfANewerLog() {
     LogFixture fixture = new LogFixture("file.delete.delay.ms", "60000");
     fixture.append("old");
     keep(fixture);
@@ -182,7 +182,7 @@ class KeptLogTest {
   }
 
   @Test
-  void keptLog_tellsItsEnd_andCanBeSetAside() throws IOException {
+  void setAsideLog_tellsItsEnd_andCanBeSetAside() throws IOException {
     LogFixture fixture = written();
     int epoch = fixture.log.latestEpoch();
     keep(fixture);
@@ -224,10 +224,10 @@ class KeptLogTest {
   }
 
   @Test
-  void damagedLogWhoseNameANewTopicNeeds_isKept_andStillCountsAsDamaged() throws IOException {
+  void damagedLogWhoseNameANewTopicNeeds_isSetAside_andStillCountsAsDamaged() throws IOException {
     LogFixture fixture = written();
     keep(fixture);
-    fixture.disk.cut(keptDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
+    fixture.disk.cut(setAsideDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
     assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
 
     open(fixture, SUCCESSOR);
@@ -276,7 +276,7 @@ class KeptLogTest {
   @Test
   void logWithADamagedNote_isStillListed() throws IOException {
     LogFixture fixture = written();
-    fixture.manager.keepUnknown(ID);
+    fixture.manager.setAsideAsUnknown(ID);
     fixture.run();
     fixture.disk.cut("stray." + ID.topicId() + "." + ID.partition() + "-stray/set-aside", 10);
     fixture.reopenDirectory();
@@ -298,7 +298,7 @@ class KeptLogTest {
     fixture.disk.cut(stray + "/00000000000000000000.log", 10);
     fixture.reopenDirectory();
 
-    fixture.manager.keptEnds(topicId -> true);
+    fixture.manager.setAsideEnds(topicId -> true);
 
     assertThat(fixture.disk.list(stray)).contains("00000000000000000003.log");
   }
@@ -418,7 +418,7 @@ class KeptLogTest {
 
     open(fixture, ID);
     assertThat(fixture.values()).containsExactly("a", "b", "c");
-    assertThat(keptDirectories(fixture)).isEmpty();
+    assertThat(setAsideDirectories(fixture)).isEmpty();
   }
 
   private static void repairId(LogFixture fixture) throws IOException {
@@ -428,10 +428,10 @@ class KeptLogTest {
   }
 
   @Test
-  void keptLogThatLostItsEnd_isDamagedInsteadOfShorter() throws IOException {
+  void setAsideLogThatLostItsEnd_isDamagedInsteadOfShorter() throws IOException {
     LogFixture fixture = written();
     keep(fixture);
-    fixture.disk.cut(keptDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
+    fixture.disk.cut(setAsideDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
 
     assertThat(fixture.manager.keptEnds().values()).containsExactly(EpochEnd.UNKNOWN);
     assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);

@@ -1,0 +1,46 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.partition.LogDamage;
+import org.jspecify.annotations.Nullable;
+import io.millrace.log.partition.OffsetsCheckpoint;
+
+/** Why a replica that should have a log here has no open log. */
+sealed interface UnopenedLog {
+
+  String reason();
+
+  /** Whether records are known to be missing, so that the log may be rebuilt now. */
+  boolean isDamaged();
+
+  /**
+   * A directory has the log or its checkpoint entry, but the log could not be recovered.
+   *
+   * @param damage what is missing or changed; null if the log could not be read, which may be
+   *     transient
+   * @param known the log's checkpoint entry
+   */
+  record Refused(
+      DirectoryRuntime runtime,
+      String reason,
+      @Nullable LogDamage damage,
+      OffsetsCheckpoint.@Nullable Entry known)
+      implements UnopenedLog {
+    @Override
+    public boolean isDamaged() {
+      return damage != null && runtime.isOnline();
+    }
+  }
+
+  /** The log was probably in a data directory that is missing. */
+  record Lost() implements UnopenedLog {
+    @Override
+    public String reason() {
+      return "its data directory is missing; bring it back and restart the node";
+    }
+
+    @Override
+    public boolean isDamaged() {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.millrace.replication;
+
+import io.millrace.replication.ReplicaState.Damaged.Attempt;
+import java.util.function.BiConsumer;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.replication.ReplicaState.Damaged;
+import java.util.List;
+import io.millrace.log.LogConfig;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.millrace.metadata.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+import io.millrace.replication.ReplicaState.Open;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.log.PartitionLog;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.log.TopicPartitionId;
+
+/** Takes damaged replicas out of service and repairs their logs, as {@link RepairRule} allows. */
+@ConfinedTo("the registry's loop")
+final class ReplicaRepairs {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
+
+  private final ReplicaContext context;
+  private final LogManager logs;
+  private final ReplicaStates states;
+  private final BiConsumer<PartitionLog, PartitionImage> serve;
+
+  /**
+   * @param serve starts a replica on a repaired log
+   */
+  ReplicaRepairs(
+      ReplicaContext context,
+      LogManager logs,
+      ReplicaStates states,
+      BiConsumer<PartitionLog, PartitionImage> serve) {
+    this.context = context;
+    this.logs = logs;
+    this.states = states;
+    this.serve = serve;
+  }
+
+  /** Takes the next step for each damaged replica. */
+  void advance(MetadataImage image) {
+    for (Open open : states.all(Open.class)) {
+      String damage = open.partition().log().damage();
+      if (damage != null && !open.isOffline()) {
+        leaveServiceIfPossible(image, open.partition(), damage);
+      }
+    }
+    logs.damagedLogs().forEach((id, damage) -> repairIfOffline(image, id, damage));
+  }
+
+  /** Keeps a damaged replica from taking its first role if other replicas have all its records. */
+  void checkBeforeFirstRole(ReplicatedPartition partition, PartitionImage state) {
+    String damage = partition.log().damage();
+    if (damage != null && !state.isr().equals(List.of(context.nodeId()))) {
+      partition.takeOutOfService("its data is damaged: " + damage);
+    }
+  }
+
+  private void leaveServiceIfPossible(
+      MetadataImage image, ReplicatedPartition partition, String damage) {
+    TopicImage topic = image.topics().topic(partition.id().topicId());
+    PartitionImage state = topic == null ? null : topic.partition(partition.id().partition());
+    if (topic != null
+        && state != null
+        && RepairRule.canLeaveService(
+            image, topic, state, context.nodeId(), context.standing().get(), partition::blocks)) {
+      partition.takeOutOfService("its data is damaged: " + damage);
+    }
+  }
+
+  private void repairIfOffline(MetadataImage image, TopicPartitionId id, String damage) {
+    TopicImage topic = image.topics().topic(id.topicId());
+    PartitionImage state = topic == null ? null : topic.partition(id.partition());
+    ReplicaState now = states.get(id);
+    if (topic == null || state == null || now == null || !now.id().equals(id) || !now.isOffline()) {
+      return; // the log belongs to no replica of this broker
+    }
+    if (!RepairRule.isOffline(image, topic, state, context.nodeId())) {
+      return; // the controller does not know yet
+    }
+    Damaged damaged =
+        now instanceof Damaged known
+            ? known
+            : new Damaged(id, now.partition(), new EpochTimer(context), Attempt.NONE);
+    states.set(damaged);
+    try {
+      PartitionLog log = repair(damaged, state, image.allowsUncleanElection(id.topic()), damage);
+      if (log != null) {
+        serve.accept(log, state);
+      }
+    } catch (LogStorageException e) {
+      if (damaged.lastAttempt() != Attempt.FAILED) {
+        LOG.error("cannot repair a damaged replica partition={} reason={}", id, e.getMessage());
+      }
+      states.set(damaged.after(Attempt.FAILED));
+    }
+  }
+
+  /** Returns null if the replica must stay offline for now. */
+  private @Nullable PartitionLog repair(
+      Damaged damaged, PartitionImage state, boolean mayLoseRecords, String damage) {
+    return switch (RepairRule.repair(state, context.nodeId(), mayLoseRecords)) {
+      case WAIT -> null;
+      case REBUILD ->
+          damaged.led().isLedForLong(state) ? logs.rebuild(damaged.id(), configOf(damaged)) : null;
+      case RESUME -> mayLoseRecords ? resumeOrRebuild(damaged) : resume(damaged, damage);
+    };
+  }
+
+  private PartitionLog resumeOrRebuild(Damaged damaged) {
+    PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
+    return log != null ? log : logs.rebuild(damaged.id(), configOf(damaged));
+  }
+
+  private @Nullable PartitionLog resume(Damaged damaged, String damage) {
+    if (damaged.lastAttempt() == Attempt.END_MISSING) {
+      return null;
+    }
+    PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
+    if (log == null) {
+      states.set(damaged.after(Attempt.END_MISSING));
+      LOG.error(
+          "partition stays offline: its last in-sync replica is damaged here. To continue with what"
+              + " other replicas or this one have left, set unclean.leader.election.enable=true on"
+              + " the topic. This replica then loses the damaged segment and all later ones; their"
+              + " files move to a subdirectory former.N. partition={} damage={}",
+          damaged.id(),
+          damage);
+    }
+    return log;
+  }
+
+  private LogConfig configOf(Damaged damaged) {
+    return context.topicConfigs().logConfig(damaged.id().topic());
+  }
+}

@@ -1,0 +1,197 @@
+package io.millrace.replication;
+
+import io.millrace.recovery.ReplicaRule.Action;
+import io.millrace.recovery.ReplicaRule.Assignment;
+import io.millrace.replication.ReplicaState.Closing;
+import java.util.concurrent.CompletableFuture;
+import io.millrace.concurrent.ConfinedTo;
+import java.util.LinkedHashSet;
+import io.millrace.recovery.ReplicaRule.Log;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.replication.ReplicaState.Moved;
+import org.jspecify.annotations.Nullable;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.log.PartitionLog;
+import java.util.function.Predicate;
+import io.millrace.recovery.ReplicaRule;
+import java.util.Set;
+import io.millrace.log.SetAsideLog;
+import java.util.function.Supplier;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.Uuid;
+
+/** Gathers the facts about logs that no replica is using, and does what {@link ReplicaRule} says. */
+@ConfinedTo("the registry's loop")
+final class UnusedLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
+
+  private final ReplicaContext context;
+  private final LogManager logs;
+  private final ReplicaStates states;
+  private final Supplier<MetadataImage> applied;
+  private volatile boolean trustsEarlierMoves = true;
+
+  UnusedLogs(
+      ReplicaContext context,
+      LogManager logs,
+      ReplicaStates states,
+      Supplier<MetadataImage> applied) {
+    this.context = context;
+    this.logs = logs;
+    this.states = states;
+    this.applied = applied;
+  }
+
+  /** Any thread may call this before the first image. */
+  void distrustEarlierMoves() {
+    trustsEarlierMoves = false;
+  }
+
+  /** Lists the logs that may be on the disks, and that no role can write to. */
+  Set<TopicPartitionId> find() {
+    Set<TopicPartitionId> found = new LinkedHashSet<>();
+    logs.logs().forEach(log -> found.add(log.id()));
+    found.addAll(logs.unopenedLogs());
+    // A log without a readable topic id is in neither list.
+    for (var deleted : topics().deleted().values()) {
+      TopicImage topic = deleted.topic();
+      for (PartitionImage state : topic.partitions()) {
+        if (state.replicas().contains(context.nodeId())) {
+          found.add(new TopicPartitionId(topic.id(), topic.name(), state.partition()));
+        }
+      }
+    }
+    found.removeIf(id -> states.partition(id) != null || states.isNameClosing(id));
+    return found;
+  }
+
+  /** Settles a log that {@link #find} has listed. */
+  void settle(TopicPartitionId id) {
+    TopicImage topic = topics().topic(id.topicId());
+    if (topic != null && topic.name().equals(id.topic())) {
+      settle(id, assignmentOf(id), contentOf(id));
+    } else if (topic != null
+        && logs.log(new TopicPartitionId(topic.id(), topic.name(), id.partition())) != null) {
+      settle(id, Assignment.NO_PLACE, contentOf(id)); // such as an operator's copy of a directory
+    } else {
+      settleDeleted(id);
+    }
+  }
+
+  /** Frees the name of a log whose topic is gone, or was gone for a while. */
+  void settleDeleted(TopicPartitionId id) {
+    Assignment assignment = Assignment.UNKNOWN_TOPIC;
+    if (topics().isPurged(id.topicId())) {
+      assignment = Assignment.PURGED;
+    } else if (topics().isKept(id.topicId())) {
+      assignment = Assignment.DELETED;
+    }
+    settle(id, assignment, contentOf(id));
+  }
+
+  /** Settles the logs that were set aside, for topics that exist again. */
+  void settleSetAside(Predicate<Uuid> existingTopics) {
+    for (SetAsideLog log : logs.setAsideLogs(existingTopics)) {
+      boolean wasDeleted = log.reason() == SetAsideLog.Reason.DELETED;
+      settle(log.id(), assignmentOf(log.id()), wasDeleted ? Log.CLOSED : Log.UNEXPLAINED);
+    }
+  }
+
+  /** Settles the log that a replica would continue if the replica were opened now. */
+  Action settleBeforeOpening(TopicPartitionId id, PartitionImage state) {
+    int self = context.nodeId();
+    PartitionLog log = logs.log(id);
+    boolean mustStartEmpty =
+        log != null
+            && !log.isOffline()
+            && state.isBeingAdded(self)
+            && !state.isr().contains(self)
+            && !state.eligible().contains(self)
+            && context.topicConfigs().logConfig(id.topic()).compaction().enabled();
+    return settle(
+        id, mustStartEmpty ? Assignment.HERE_FROM_SCRATCH : Assignment.HERE, contentOf(id));
+  }
+
+  /**
+   * The metadata remove a replica only when other replicas have all its records. If those replicas
+   * were lost right afterwards, this log would be the only copy. So the log stays until another
+   * broker is certain to be the leader.
+   *
+   * @return whether the log was erased
+   */
+  boolean eraseIfDue(Moved moved) {
+    ErasureGate gate = new ErasureGate(applied.get());
+    PartitionImage state = stateOf(moved.id());
+    boolean isDue =
+        state != null
+            && gate.hasMoved(moved.id(), context.nodeId())
+            && moved.led().isLedForLong(state)
+            && moved.stopped().isDone();
+    if (isDue) {
+      states.remove(moved.id());
+      gate.eraseMovedLog(logs, moved.id(), context.nodeId());
+    }
+    return isDue;
+  }
+
+  private Action settle(TopicPartitionId id, Assignment assignment, Log log) {
+    boolean trustsMove = trustsEarlierMoves || states.get(id) instanceof Moved;
+    Action action = ReplicaRule.decide(assignment, log, trustsMove);
+    try {
+      switch (action) {
+        case USE -> {}
+        case ERASE -> new ErasureGate(applied.get()).erasePurgedLog(logs, id);
+        case ERASE_AFTER_MOVE -> eraseLater(id);
+        case SET_ASIDE_AS_DELETED -> logs.keep(id);
+        case SET_ASIDE_AS_UNKNOWN -> logs.setAsideAsUnknown(id);
+        case SET_ASIDE_AS_SUPERSEDED -> logs.setAside(id);
+      }
+    } catch (LogStorageException e) {
+      LOG.error("cannot set aside or erase a log partition={} action={}", id, action, e);
+    }
+    return action;
+  }
+
+  private void eraseLater(TopicPartitionId id) {
+    ReplicaState now = states.get(id);
+    if (!(now instanceof Moved || now instanceof Closing)) {
+      LOG.info("found a log from before a move to other brokers, partition={}", id);
+      states.set(new Moved(id, CompletableFuture.completedFuture(null), new EpochTimer(context)));
+    }
+  }
+
+  /** The topic must exist. */
+  private Assignment assignmentOf(TopicPartitionId id) {
+    PartitionImage state = stateOf(id);
+    if (state == null) {
+      return Assignment.NO_PLACE;
+    }
+    return state.replicas().contains(context.nodeId()) ? Assignment.HERE : Assignment.ELSEWHERE;
+  }
+
+  private Log contentOf(TopicPartitionId id) {
+    PartitionLog log = logs.log(id);
+    PartitionImage state = stateOf(id);
+    if (log == null) {
+      return Log.CLOSED;
+    }
+    if (state != null && log.latestEpoch() > state.leaderEpoch()) {
+      return Log.NEWER_THAN_METADATA;
+    }
+    return log.logEndOffset() == 0 ? Log.EMPTY : Log.RECORDS;
+  }
+
+  private @Nullable PartitionImage stateOf(TopicPartitionId id) {
+    return topics().partition(id.topicId(), id.partition());
+  }
+
+  private TopicsImage topics() {
+    return applied.get().topics();
+  }
+}
