@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.recovery.DirectoryRule;
 import io.millrace.concurrent.Futures;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.health.Finding;
@@ -55,8 +56,7 @@ final class QuorumService implements NodeService {
   private final VoterDiscovery discovery;
   private volatile @Nullable MetadataNode metadata;
   private boolean isFirstStart;
-  private boolean hasNewDirectories;
-  private List<PositionFile.Content> stored = List.of();
+  private @Nullable StartEvidence evidence;
   private volatile List<PositionWriter> positions = List.of();
   private volatile boolean logsAreSorted;
 
@@ -74,9 +74,8 @@ final class QuorumService implements NodeService {
   @Override
   public void start() throws InterruptedException {
     finishRecovery();
-    isFirstStart = directories.ofLogs().clusterId() == null;
-    hasNewDirectories = isFirstStart;
-    stored = PositionFile.readAll(logDirectories());
+    evidence = StartEvidence.read(context.nodeId(), directories.ofLogs());
+    isFirstStart = evidence.areNew();
     List<VoterAddress> voters = discovery.currentVoters(security);
     Set<Integer> listed = new HashSet<>();
     context.config().quorum().voters().forEach(voter -> listed.add(voter.nodeId()));
@@ -93,7 +92,7 @@ final class QuorumService implements NodeService {
                 diskOf(directories.ofMetadata()),
                 config.storage().metadataDir(),
                 security),
-            PositionFile.newest(stored),
+            PositionFile.newest(config.quorum().broker() ? evidence().positions() : List.of()),
             context.clock(),
             context::fatal);
     context.loops().countFailuresOf(metadata::failedTasks);
@@ -154,9 +153,13 @@ final class QuorumService implements NodeService {
     return clusterId;
   }
 
-  /** Whether the last run of this broker found that the metadata had gone back in time. */
-  boolean hadDiverged() {
-    return stored.stream().anyMatch(PositionFile.Content::diverged);
+  StartEvidence evidence() {
+    return Objects.requireNonNull(evidence, "the quorum is not started");
+  }
+
+  /** Compares the directories, as the start found them, with the current metadata. */
+  DirectoryRule.Verdict judgeDirectories() {
+    return evidence().judge(image(), metadata()::isFromBeforeRecovery);
   }
 
   /**
@@ -164,18 +167,7 @@ final class QuorumService implements NodeService {
    * broker has registered, because a voter serves it only if it has the stored position.
    */
   boolean continuesHistoryOfLogs() {
-    return hasNewDirectories || areConfirmed(stored, image(), metadata()::isFromBeforeRecovery);
-  }
-
-  /** Whether each directory has a position in this cluster's current quorum. */
-  static boolean areConfirmed(
-      List<PositionFile.Content> stored, MetadataImage image, LongPredicate isFromBeforeRecovery) {
-    return stored.stream()
-        .map(PositionFile.Content::position)
-        .allMatch(
-            position ->
-                position.clusterId().equals(image.cluster().clusterId())
-                    && !isFromBeforeRecovery.test(position.last().revision()));
+    return evidence().areNew() || judgeDirectories().metadataContinue();
   }
 
   /**

@@ -55,34 +55,34 @@ final class RecoveryCheck implements NodeService {
         quorum.await(
             ImageWait.until(quorum.metadata().client(), image -> image.revision() >= generation),
             "the recovered metadata");
-        Map<TopicPartitionId, EpochEnd> kept = logs.keptEnds();
+        Map<TopicPartitionId, EpochEnd> aside = logs.keptEnds();
         ReportLogs.Response answer =
             await(
-                report(kept),
+                report(aside),
                 ReportLogs.Response::compared,
                 "the other brokers to start, so that each partition continues with its newest log");
-        setAside(logs, kept.keySet(), answer.setAside());
+        setAside(logs, aside.keySet(), answer.setAside());
       }
     } finally {
       waiting = false;
     }
   }
 
-  private ReportLogs report(Map<TopicPartitionId, EpochEnd> kept) {
+  private ReportLogs report(Map<TopicPartitionId, EpochEnd> aside) {
     BrokerImage self = quorum.image().cluster().broker(context.nodeId());
     boolean isFirstStart = self == null || quorum.metadata().isFromBeforeRecovery(self.epoch());
-    return new LogInventory(logs, kept, isFirstStart)
+    return new LogInventory(logs, aside, isFirstStart)
         .report(
             context.nodeId(),
             directories.directoryId(),
             !directories.anyMissing() && logs.offlineDirectories().isEmpty(),
-            quorum.hadDiverged(),
+            quorum.evidence().hadDiverged(),
             TopicAutoCreator.templates(context.config(), context.clock()));
   }
 
   static void setAside(
-      LogManager logs, Set<TopicPartitionId> kept, Map<Uuid, List<Integer>> partitions) {
-    for (TopicPartitionId id : kept) {
+      LogManager logs, Set<TopicPartitionId> aside, Map<Uuid, List<Integer>> partitions) {
+    for (TopicPartitionId id : aside) {
       if (partitions.getOrDefault(id.topicId(), List.of()).contains(id.partition())) {
         LOG.warn(
             "setting the log of a deleted topic aside under a new topic id, because the recovered cluster lacks its newest records, topicId={} partition={}",

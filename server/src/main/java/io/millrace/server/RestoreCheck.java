@@ -42,8 +42,6 @@ final class RestoreCheck implements NodeService {
   static final Predicate<PartitionImage> ONLY_COPY =
       state -> state.replicas().size() == 1 && !state.lost();
 
-  private record Run(long epoch, Uuid incarnation) {}
-
   private final int nodeId;
   private final DataDirectories directories;
   private final QuorumService quorum;
@@ -57,8 +55,7 @@ final class RestoreCheck implements NodeService {
   /** Runs before the logs are opened, because that deletes the files of the clean stop. */
   @Override
   public void start() throws InterruptedException {
-    Run stored = lastRun();
-    if (stored == null) {
+    if (!quorum.evidence().namesLastRun()) {
       return;
     }
     quorum.join();
@@ -71,19 +68,12 @@ final class RestoreCheck implements NodeService {
         "the controller")) {
       LOG.info("waiting for the controller, node={}", nodeId);
     }
-    BrokerImage registered = metadata.image().cluster().broker(nodeId);
-    if (registered == null
-        || quorum.metadata().isFromBeforeRecovery(registered.epoch()) // see RecoveryCheck
-        || !registered.directory().equals(directories.directoryId())
-        || registered.epoch() <= stored.epoch()
-        || registered.incarnation().equals(stored.incarnation())) {
-      return;
+    if (quorum.judgeDirectories().missesRun()) {
+      LOG.warn(
+          "the logs are older than the last run of this broker, as after a restore, evidence={}",
+          quorum.evidence().directories());
+      giveUpClaims();
     }
-    LOG.warn(
-        "the logs are older than the last run of this broker, as after a restore, epochOfLogs={} lastEpoch={}",
-        stored.epoch(),
-        registered.epoch());
-    giveUpClaims();
   }
 
   /**
@@ -91,30 +81,15 @@ final class RestoreCheck implements NodeService {
    * their recovery need not wait for the quorum.
    */
   void compareMarks() throws InterruptedException {
-    Map<Uuid, Long> stored = quorum.image().cluster().marksOf(nodeId);
-    if (hasOlderMark(directories, stored, quorum.metadata()::isFromBeforeRecovery)) {
+    List<Uuid> older = quorum.judgeDirectories().withOlderMark();
+    if (!older.isEmpty()) {
+      LOG.warn(
+          "a directory is older than this broker has left it, as after a restore, ids={} lastMarks={} evidence={}",
+          older,
+          quorum.image().cluster().marksOf(nodeId),
+          quorum.evidence().directories());
       giveUpClaims();
     }
-  }
-
-  static boolean hasOlderMark(
-      DataDirectories directories, Map<Uuid, Long> stored, LongPredicate isFromBeforeRecovery) {
-    for (Path directory : directories.paths()) {
-      Long expected = stored.get(directories.idOf(directory));
-      OptionalLong found = MarkFile.read(directory);
-      if (expected != null
-          && found.isPresent()
-          && found.getAsLong() < expected
-          && !isFromBeforeRecovery.test(expected)) { // see RecoveryCheck
-        LOG.warn(
-            "a directory is older than this broker has left it, as after a restore, directory={} mark={} lastMark={}",
-            directory,
-            found.getAsLong(),
-            expected);
-        return true;
-      }
-    }
-    return false;
   }
 
   /** A topic can be deleted or undeleted between any two of these steps, so they are repeated. */
@@ -204,31 +179,6 @@ final class RestoreCheck implements NodeService {
   private static boolean isElectable(int nodeId, MetadataImage image, PartitionImage state) {
     return state.isr().contains(nodeId)
         || (state.eligible().contains(nodeId) && !image.cluster().isActive(state.leader()));
-  }
-
-  /** The newest of all directories, because one may have been offline. Null if it is not known. */
-  private @Nullable Run lastRun() {
-    if (directories.anyMissing() || !directories.unusable().isEmpty()) {
-      return null;
-    }
-    Run last = null;
-    for (Path file : files()) {
-      Run run = read(file);
-      if (run == null) {
-        return null;
-      }
-      last = last == null || run.epoch() > last.epoch() ? run : last;
-    }
-    return last;
-  }
-
-  private static @Nullable Run read(Path file) {
-    try {
-      String[] words = Files.readString(file).trim().split(" ", -1);
-      return words.length == 2 ? new Run(Long.parseLong(words[0]), Uuid.parse(words[1])) : null;
-    } catch (IOException | IllegalArgumentException e) {
-      return null; // usually after an unclean stop
-    }
   }
 
   /** Runs after the logs are closed. */

@@ -20,6 +20,7 @@ public final class StartRules {
 
   private final int nodeId;
   private final DataDirectories directories;
+  private final StartEvidence evidence;
   private final PurgeRule purges;
 
   /**
@@ -29,6 +30,7 @@ public final class StartRules {
   public StartRules(int nodeId, Path home, Clock clock, SplittableRandom random) {
     this.nodeId = nodeId;
     this.directories = DataDirectories.open(List.of(home), nodeId, random);
+    this.evidence = StartEvidence.read(nodeId, directories);
     this.purges = new PurgeRule(clock);
   }
 
@@ -51,8 +53,7 @@ public final class StartRules {
   }
 
   public boolean isRestored(MetadataImage image, LongPredicate isFromBeforeRecovery) {
-    return RestoreCheck.hasOlderMark(
-        directories, image.cluster().marksOf(nodeId), isFromBeforeRecovery);
+    return !evidence.judge(image, isFromBeforeRecovery).withOlderMark().isEmpty();
   }
 
   /** Whether a restored broker must not register yet. */
@@ -67,9 +68,8 @@ public final class StartRules {
         != null;
   }
 
-  public static boolean areConfirmed(
-      List<PositionFile.Content> stored, MetadataImage image, LongPredicate isFromBeforeRecovery) {
-    return QuorumService.areConfirmed(stored, image, isFromBeforeRecovery);
+  public boolean metadataContinue(MetadataImage image, LongPredicate isFromBeforeRecovery) {
+    return evidence.judge(image, isFromBeforeRecovery).metadataContinue();
   }
 
   public List<DeletedTopicImage> dueForPurge(MetadataImage image) {

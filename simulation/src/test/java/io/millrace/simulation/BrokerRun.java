@@ -277,7 +277,7 @@ final class BrokerRun {
             () -> TimeUnit.DAYS.toMillis(1),
             parts().loop);
     watch.recall();
-    if (!hasNewDirectory && !StartRules.areConfirmed(stored, image(), this::isFromBeforeRecovery)) {
+    if (!hasNewDirectory && !rules.metadataContinue(image(), this::isFromBeforeRecovery)) {
       node.registry().distrustEarlierMoves();
     }
     parts().metadata.register(rules.directoryId());
