@@ -294,6 +294,15 @@ public interface PartitionLog {
    */
   @Nullable String damage();
 
+  /**
+   * The first offset after the oldest segments, if their loss is the only {@link #damage}.
+   * Otherwise -1. Any thread.
+   */
+  @Internal
+  default long lostStartEnd() {
+    return -1;
+  }
+
   /** Whether segments that a rebuild set aside still exist. */
   boolean hasFormer();
 

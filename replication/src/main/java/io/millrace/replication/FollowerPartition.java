@@ -219,7 +219,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   @Override
   public long logStartOffset() {
-    return log.durableStartOffset(); // the leader takes it as the confirmation of a deletion
+    // The leader learns from this offset which records are gone here, by a deletion or otherwise.
+    return Math.max(log.lostStartEnd(), log.durableStartOffset());
   }
 
   @Override
@@ -468,6 +469,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       // The logs do not diverge here, so the response was for another position. Retry later.
       refuse("leader reported divergence at " + leaders + " but the log ends at " + appendedEnd);
       return true;
+    }
+    if (to <= log.lostStartEnd()) {
+      giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
+      return false;
     }
     long compactedEnd = Math.min(log.compactedEnd(), log.highWatermark());
     if (to < log.highWatermark()) {

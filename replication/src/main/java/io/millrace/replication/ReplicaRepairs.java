@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.recovery.LostStartRule.Step;
 import io.millrace.replication.ReplicaState.Damaged.Attempt;
 import java.util.function.BiConsumer;
 import io.millrace.concurrent.ConfinedTo;
@@ -44,10 +45,11 @@ final class ReplicaRepairs {
 
   /** Takes the next step for each damaged replica. */
   void advance(MetadataImage image) {
+    LostStarts lostStarts = new LostStarts(context, logs);
     for (Open open : states.all(Open.class)) {
       String damage = open.partition().log().damage();
       if (damage != null && !open.isOffline()) {
-        leaveServiceIfPossible(image, open.partition(), damage);
+        leaveServiceIfPossible(image, open, damage, lostStarts);
       }
     }
     logs.damagedLogs().forEach((id, damage) -> repairIfOffline(image, id, damage));
@@ -55,19 +57,25 @@ final class ReplicaRepairs {
 
   /** Keeps a damaged replica from taking its first role if other replicas have all its records. */
   void checkBeforeFirstRole(ReplicatedPartition partition, PartitionImage state) {
-    String damage = partition.log().damage();
+    String damage = partition.log().lostStartEnd() < 0 ? partition.log().damage() : null;
     if (damage != null && !state.isr().equals(List.of(context.nodeId()))) {
       partition.takeOutOfService("its data is damaged: " + damage);
     }
   }
 
   private void leaveServiceIfPossible(
-      MetadataImage image, ReplicatedPartition partition, String damage) {
+      MetadataImage image, Open open, String damage, LostStarts lostStarts) {
+    ReplicatedPartition partition = open.partition();
     TopicImage topic = image.topics().topic(partition.id().topicId());
     PartitionImage state = topic == null ? null : topic.partition(partition.id().partition());
-    if (topic != null
-        && state != null
-        && RepairRule.canLeaveService(
+    if (topic == null || state == null) {
+      return;
+    }
+    long lostEnd = partition.log().lostStartEnd();
+    boolean needsRebuild = lostEnd < 0
+        ? partition.log().damage() != null // the log start may just have passed the damage
+        : lostStarts.advance(open, state, lostEnd) == Step.REBUILD;
+    if (needsRebuild && RepairRule.canLeaveService(
             image, topic, state, context.nodeId(), context.standing().get(), partition::blocks)) {
       partition.takeOutOfService("its data is damaged: " + damage);
     }

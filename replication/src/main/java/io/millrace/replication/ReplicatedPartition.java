@@ -1,5 +1,8 @@
 package io.millrace.replication;
 
+import io.millrace.log.LogStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * read is served on the caller's thread from published offsets and never waits for another thread.
  */
 public final class ReplicatedPartition {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPartition.class);
 
   private final TopicPartitionId id;
   private final PartitionLog log;
@@ -416,6 +421,9 @@ public final class ReplicatedPartition {
       replica.noteBlocked(
           result.error() == ErrorCode.KAFKA_STORAGE_ERROR
               && request.fetchOffset() >= log.highWatermark());
+      replica.noteEmptyAndRefused(
+          result.error() == ErrorCode.KAFKA_STORAGE_ERROR
+              && request.fetchOffset() <= Math.max(request.logStartOffset(), log.logStartOffset()));
     }
     if (replica != null && replica.noteLogStart(request.logStartOffset())) {
       leader.onFollowerLogStart();
@@ -445,8 +453,7 @@ public final class ReplicatedPartition {
    * there than on this leader. Any thread.
    */
   public boolean followerHas(int replicaId, long offset) {
-    LeaderPartition leader = role.now().asLeader();
-    ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);
+    ReplicaProgress replica = progressOf(replicaId);
     return replica != null && replica.logStart() >= 0 && replica.logStart() <= offset;
   }
 
@@ -455,9 +462,14 @@ public final class ReplicatedPartition {
    * thread.
    */
   boolean blocks(int replicaId) {
-    LeaderPartition leader = role.now().asLeader();
-    ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);
+    ReplicaProgress replica = progressOf(replicaId);
     return replica != null && replica.isBlocked();
+  }
+
+  /** The progress of a follower; null unless this replica leads. Any thread. */
+  @Nullable ReplicaProgress progressOf(int replicaId) {
+    LeaderPartition leader = role.now().asLeader();
+    return leader == null ? null : leader.progressOf(replicaId);
   }
 
   /**
@@ -598,6 +610,21 @@ public final class ReplicatedPartition {
             log.takeOutOfService(reason);
           }
         });
+  }
+
+  /** Moves the start of the local log to an offset up to which the records are uploaded. */
+  void dropLocalCopiesBefore(long offset) {
+    boolean unused = // the next round of repairs tries again
+        loop.tryExecute(
+            () -> {
+              try {
+                if (role.isServing() && offset <= tier.remote().endOffset()) {
+                  log.advanceLogStart(offset);
+                }
+              } catch (LogStorageException e) {
+                LOG.error("cannot move the start of the local log partition={}", id, e);
+              }
+            });
   }
 
   /** Applies the topic's settings. */

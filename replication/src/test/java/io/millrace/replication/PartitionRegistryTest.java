@@ -309,6 +309,35 @@ class PartitionRegistryTest {
   }
 
   @Test
+  void topicThatIsUndeletedUnderAnotherNameWhileItsLogCloses_continuesWithThatLog() {
+    MetadataImage before = withTopics(topic(ID.topicId(), ID.topic(), 1, 2));
+    PartitionRegistry registry = startWithFormerLog(before, logs());
+    PartitionImage state = before.topics().partition(ID.topicId(), 0);
+    MetadataImage after = withTopics(topic(ID.topicId(), "old", 1, 3));
+
+    registry.onImage(
+        delta(
+            List.of(
+                new PartitionChange(ID.topicId(), ID.topic(), 0, state, null),
+                new PartitionChange(ID.topicId(), "old", 0, null, after.topics().partition(ID.topicId(), 0)))),
+        after);
+
+    assertThat(endAfterRepair(registry)).isEqualTo(1);
+  }
+
+  @Test
+  void copyOfAReplicasDirectory_isSetAsideUnderANewId() {
+    LogManager logs = logs();
+    logs.getOrCreate(new TopicPartitionId(ID.topicId(), "backup-orders", 0), LogConfig.DEFAULT)
+        .appendAsFollower(Batches.ofLeader(0, 1, 1_700_000_000_000L, "copied"));
+
+    var registry = startWithFormerLog(withTopics(topic(ID.topicId(), ID.topic(), 1, 2)), logs);
+
+    assertThat(endAfterRepair(registry)).isEqualTo(1);
+    assertThat(logs.setAsideLogs()).extracting(SetAsideLog::reason).containsExactly(Reason.SUPERSEDED);
+  }
+
+  @Test
   void gate_refusesWithoutEvidence() {
     LogManager logs = logs();
     logs.getOrCreate(ID, LogConfig.DEFAULT);

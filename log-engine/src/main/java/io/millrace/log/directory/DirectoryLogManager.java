@@ -435,7 +435,7 @@ PartitionLog log =
     }
     for (Served served : directories) {
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
-      LogDamage damage = log == null ? null : log.knownDamage();
+      LogDamage damage = log == null ? null : log.firstDamage();
       if (log != null && damage != null && log.id().equals(id) && log.isOffline()) {
         return served.runtime().catalog().rebuild(id, config, damage, log.lastCheckpointEntry());
       }

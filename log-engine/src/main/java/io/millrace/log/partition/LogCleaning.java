@@ -44,7 +44,7 @@ final class LogCleaning {
     if (state.config.hold().againstCompaction()) {
       limit = Math.min(limit, state.unfinishedFrom);
     }
-    LogDamage damage = state.damage;
+    LogDamage damage = state.firstDamage();
     if (damage != null) { // after a cleaning, missing records would look like a normal gap
       limit = Math.min(limit, damage.offset());
     }

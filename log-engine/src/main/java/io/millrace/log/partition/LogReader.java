@@ -158,7 +158,7 @@ final class LogReader {
       return new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
     suspects.accept(e instanceof DamagedSegmentException damaged ? damaged.offset() : fromOffset);
-    if (state.damage == null) { // known damage was already logged
+    if (state.firstDamage() == null) { // known damage was already logged
       LOG.error(
           "read failed partition={} offset={} reason={}", state.id, fromOffset, e.getMessage());
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * incomplete write at the end removed.
  *
  * <p>A log whose end is missing is not opened ({@link DamagedSegmentException}), because it would
- * assign the same offsets again. Any other damage is noted in {@link RecoveredLog#damage}.
+ * assign the same offsets again. Lost oldest segments become empty files. Any other damage is noted in {@link RecoveredLog#damage}.
  *
  * <p>Confined to the thread that opens the logs.
  */
@@ -238,6 +238,14 @@ public final class LogRecovery {
     } else if (damage != null) {
       damage.remember(storage, directory);
     }
+    if (firstStoredOffset(segments) > logStart) {
+      LOG.warn(
+          "the oldest segments are missing; see docs/reference/files.md path={}/{} from={} to={}",
+          storage.describe(),
+          directory,
+          logStart,
+          firstStoredOffset(segments));
+    }
     // Open the active segment. The cache can close another file to get a descriptor for it.
     segments.get(segments.size() - 1).file();
     long highWatermark = Math.max(logStart, Math.min(checkpoint.highWatermark(), logEnd));
@@ -337,7 +345,6 @@ public final class LogRecovery {
    * the other replicas to delete their copies when it leads.
    */
   private void replaceLostStart(List<Long> bases) throws IOException {
-    note(missing(checkpoint.logStart(), bases.get(0)));
     Segment.create(storage, directory, checkpoint.logStart()).close();
     bases.add(0, checkpoint.logStart());
   }
@@ -379,8 +386,22 @@ public final class LogRecovery {
     try {
       SegmentLoader.checkEnd(storage, directory, base, nextBase);
     } catch (DamagedSegmentException e) {
-      note(e);
+      boolean isLostStart =
+          SegmentLoader.isEmpty(storage, directory, base)
+              && segments.stream().noneMatch(one -> one.baseOffset() < base && one.endPosition() > 0);
+      if (!isLostStart) {
+        note(e);
+      }
     }
+  }
+
+  /** The base offset of the first segment with records, or else of the last segment. */
+  static long firstStoredOffset(List<Segment> segments) {
+    return segments.stream()
+        .filter(segment -> segment.endPosition() > 0)
+        .findFirst()
+        .orElse(segments.get(segments.size() - 1))
+        .baseOffset();
   }
 
   private void checkLastBatches() throws IOException {

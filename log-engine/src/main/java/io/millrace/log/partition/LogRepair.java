@@ -82,7 +82,7 @@ final class LogRepair {
   }
 
   private boolean holds(long offset) {
-    return offset < state.offsets.logEndAcquire() && offset >= state.offsets.logStartAcquire();
+    return offset < state.offsets.logEndAcquire() && offset >= Math.max(state.offsets.logStartAcquire(), state.firstStoredOffset);
   }
 
   void damageFound(LogDamage damage) {

@@ -58,6 +58,12 @@ public final class LogState {
   volatile @Nullable LogDamage damage;
 
   /**
+   * The segments before this offset were missing or empty when the log was opened. Their empty
+   * files show that to every start, so {@link #damage} stays free for other damage.
+   */
+  volatile long firstStoredOffset;
+
+  /**
    * The first offset missing before the last batch, if a crash may have damaged the base offset of
    * that batch; else -1.
    */
@@ -124,6 +130,7 @@ public final class LogState {
     this.epochs = recovered.epochs();
     this.producers = recovered.producers();
     this.damage = recovered.damage();
+    this.firstStoredOffset = LogRecovery.firstStoredOffset(recovered.segments());
     this.gapBeforeEnd = recovered.gapBeforeEnd();
     this.hasFormerSegments = recovered.hasFormerSegments();
     this.nextOffset = recovered.logEnd();
@@ -182,6 +189,18 @@ public final class LogState {
       unit.segmentWritten(first);
       unit.namesChanged();
     }
+  }
+
+  /** The damage with the lowest offset, which includes lost oldest segments. Any thread. */
+  @Nullable LogDamage firstDamage() {
+    long start = offsets.logStartAcquire();
+    long stored = firstStoredOffset;
+    LogDamage other = damage;
+    if (stored <= start) {
+      return other;
+    }
+    String what = path() + " lacks the offsets from " + start + " to " + stored;
+    return new LogDamage(start, other == null ? what : what + ", and " + other.what());
   }
 
   /** The log continues with damage that was found before. */

@@ -211,6 +211,7 @@ final class LogTrimmer {
   /** Lowers every offset that is too high, the log end last. */
   private void lowerOffsets(long logStart, long end) {
     state.tail.clear();
+    state.firstStoredOffset = Math.min(state.firstStoredOffset, end);
     PublishedOffsets offsets = state.offsets;
     offsets.releaseLastStable(Math.min(offsets.lastStableAcquire(), end));
     offsets.releaseHighWatermark(Math.min(offsets.highWatermarkAcquire(), end));
@@ -442,13 +443,24 @@ final class LogTrimmer {
     for (int i = 0; i < Math.min(segments.size() - 1, SEGMENTS_PER_STEP); i++) {
       Segment segment = segments.get(i);
       bytes -= segment.endPosition();
-      if (mayGo(segment, bytes, nowMs)) {
+      if (isRemovedByHand(segment)) { // its age is unknown, so it goes with the next segment
+        expired = segment.nextOffset() <= state.offsets.logStartAcquire() ? i + 1 : expired;
+      } else if (mayGo(segment, bytes, nowMs)) {
         expired = i + 1;
       } else if (segment.endPosition() > 0) { // an empty one is removed with the next
         break;
       }
     }
     return expired;
+  }
+
+  /** A file that disappears while the node runs is no reason to take the whole disk offline. */
+  private boolean isRemovedByHand(Segment segment) throws IOException {
+    return !state.storage.exists(pathOf(segment));
+  }
+
+  private String pathOf(Segment segment) {
+    return AtomicFile.join(state.directory(), SegmentFiles.name(segment.baseOffset(), SegmentFiles.LOG));
   }
 
   /**
@@ -464,6 +476,9 @@ final class LogTrimmer {
     }
     List<Long> snapshots;
     try {
+      if (isRemovedByHand(oldest)) { // the following steps need a file
+        state.storage.open(pathOf(oldest), true).close();
+      }
       oldest.file();
       if (tiered && !state.storage.exists(state.snapshotPath(segments.get(1).baseOffset()))) {
         restoreSnapshot(oldest, segments.get(1).baseOffset());

@@ -635,9 +635,23 @@ public final class SegmentedLog implements PartitionLog {
     return state.damage;
   }
 
+  /** As {@link #knownDamage}, but the loss of the oldest segments counts too. */
+  @Internal
+  public @Nullable LogDamage firstDamage() {
+    return state.firstDamage();
+  }
+
+  @Internal
+  @Override
+  public long lostStartEnd() {
+    long start = logStartOffset();
+    long stored = state.firstStoredOffset;
+    return stored > start && state.damage == null ? stored : -1;
+  }
+
   @Override
   public @Nullable String damage() {
-    LogDamage damage = state.damage;
+    LogDamage damage = state.firstDamage();
     return damage == null ? null : damage.what();
   }
 

@@ -21,6 +21,7 @@ public final class ReplicaProgress {
   private static final VarHandle FOLLOWED;
   private static final VarHandle LOG_START;
   private static final long NEVER = Long.MIN_VALUE;
+  private static final int REFUSALS_TO_STAY_EMPTY = 10;
 
   static {
     try {
@@ -49,6 +50,7 @@ public final class ReplicaProgress {
   private long logStart = -1;
 
   private volatile boolean blocked;
+  private volatile int refusalsWhileEmpty;
 
   private long lastFetchNanos;
   private long leaderEndAtLastFetch;
@@ -176,6 +178,26 @@ public final class ReplicaProgress {
   @Internal
   public boolean isBlocked() {
     return blocked;
+  }
+
+  /** Notes whether an empty replica asked for records that the leader cannot read. Any thread. */
+  @Internal
+  public void noteEmptyAndRefused(boolean wasRefused) {
+    // Two network threads may race after a reconnection; the next fetch corrects the count.
+    int before = refusalsWhileEmpty;
+    int now = wasRefused ? Math.min(before + 1, REFUSALS_TO_STAY_EMPTY) : 0;
+    if (now != before) {
+      refusalsWhileEmpty = now;
+    }
+  }
+
+  /**
+   * Whether the replica has no copy of the leader's first records. One refusal does not show that,
+   * because a replica that is being rebuilt then turns to its former segments. Any thread.
+   */
+  @Internal
+  public boolean staysEmpty() {
+    return refusalsWhileEmpty == REFUSALS_TO_STAY_EMPTY;
   }
 
   /** Whether the replica is known to have followed this leader at the time or later. Any thread. */

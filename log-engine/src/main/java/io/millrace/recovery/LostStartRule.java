@@ -1,0 +1,54 @@
+package io.millrace.recovery;
+
+import io.millrace.api.Internal;
+import java.util.Set;
+
+/**
+ * Decides about a replica whose only damage is that its oldest segments are missing. An operator
+ * may have removed them everywhere to make room, or one disk may have lost them. The replica can
+ * still take new records, so it stays in service until the other replicas show which is the case.
+ */
+@Internal
+public final class LostStartRule {
+
+  private LostStartRule() {}
+
+  /** What the leader knows about another replica's copy of the missing records. */
+  public enum Copy {
+    /** The replica has some of the records, and can be elected. */
+    ELECTABLE,
+    /** The replica has not fetched yet, or has some of the records but is out of sync. */
+    POSSIBLE,
+    NONE
+  }
+
+  /** What the replica does next. */
+  public enum Step {
+    /** Serve everything else. */
+    WAIT,
+    /** Leave service and be rebuilt from another replica. */
+    REBUILD,
+    /** Move the partition's log start past the missing records. */
+    ADVANCE_START
+  }
+
+  /**
+   * @param mayAdvance false for a topic whose old records never expire, and if the object store has
+   *     even older records
+   * @param hasRoom whether the disk has room for a rebuild
+   */
+  public static Step ofLeader(Set<Copy> others, boolean mayAdvance, boolean hasRoom) {
+    if (others.contains(Copy.ELECTABLE)) {
+      return hasRoom ? Step.REBUILD : Step.WAIT;
+    }
+    return mayAdvance && !others.contains(Copy.POSSIBLE) ? Step.ADVANCE_START : Step.WAIT;
+  }
+
+  /**
+   * @param leaderHasThem whether the leader has had time for its own step, and has taken none
+   * @param isSpare whether the partition takes writes without this replica
+   */
+  public static Step ofFollower(boolean leaderHasThem, boolean isSpare, boolean hasRoom) {
+    return leaderHasThem && isSpare && hasRoom ? Step.REBUILD : Step.WAIT;
+  }
+}

@@ -1,0 +1,114 @@
+package io.millrace.replication;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.recovery.LostStartRule.Copy;
+import io.millrace.log.DirectoryStatus;
+import java.util.EnumSet;
+import java.util.HashMap;
+import io.millrace.log.LogManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.millrace.recovery.LostStartRule;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.millrace.replication.ReplicaState.Open;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.log.PartitionLog;
+import io.millrace.replication.leader.ReplicaProgress;
+import java.util.Set;
+import io.millrace.recovery.LostStartRule.Step;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.TopicPartitionId;
+
+/** Gathers the facts for {@link LostStartRule}. An instance serves one round of repairs. */
+@ConfinedTo("the registry's loop")
+final class LostStarts {
+  private static final Logger LOG = LoggerFactory.getLogger(LostStarts.class);
+  private static final int DELETE_TIMEOUT_MS = 30_000;
+
+  private final ReplicaContext context;
+  private final LogManager logs;
+  private final Map<TopicPartitionId, Long> freeBytes = new HashMap<>();
+
+  LostStarts(ReplicaContext context, LogManager logs) {
+    this.context = context;
+    this.logs = logs;
+  }
+
+  /**
+   * Moves the log start if that is due. The caller starts a rebuild.
+   *
+   * @param end the first offset after the missing segments
+   */
+  Step advance(Open open, PartitionImage state, long end) {
+    ReplicatedPartition partition = open.partition();
+    if (state.remote().hasRecords() && state.remote().endOffset() >= end) {
+      partition.dropLocalCopiesBefore(end);
+      return Step.WAIT;
+    }
+    Step step =
+        state.leader() == context.nodeId() ? ofLeader(partition, state, end) : ofFollower(open, state);
+    if (step == Step.ADVANCE_START) {
+      LOG.warn(
+          "no replica has the oldest segments any more, so the log now starts after them partition={} from={} to={}",
+          open.id(),
+          partition.log().logStartOffset(),
+          end);
+      // The next round repeats a deletion that fails.
+      partition.deleteRecords(end, DELETE_TIMEOUT_MS).exceptionally(TaskFailures::reportIfBug);
+    }
+    return step;
+  }
+
+  private Step ofLeader(ReplicatedPartition partition, PartitionImage state, long end) {
+    PartitionLog log = partition.log();
+    Set<Copy> others = EnumSet.noneOf(Copy.class);
+    for (int id : state.replicas()) {
+      if (id != context.nodeId()) {
+        others.add(copyOf(partition.progressOf(id), state, end));
+      }
+    }
+    boolean mayAdvance =
+        log.config().delete()
+            && !state.remote().hasRecords()
+            && end <= log.highWatermark()
+            && context.standing().get() == BrokerStanding.CONFIRMED;
+    return LostStartRule.ofLeader(others, mayAdvance, hasRoom(log));
+  }
+
+  private static Copy copyOf(@Nullable ReplicaProgress follower, PartitionImage state, long end) {
+    if (follower == null || follower.logStart() < 0) {
+      return Copy.POSSIBLE;
+    }
+    if (follower.isBlocked() && state.eligible().contains(follower.replicaId())) {
+      return Copy.ELECTABLE; // the follower has all committed records, but can never catch up
+    }
+    if (follower.logStart() >= end || follower.staysEmpty()) {
+      return Copy.NONE;
+    }
+    return state.isr().contains(follower.replicaId()) ? Copy.ELECTABLE : Copy.POSSIBLE;
+  }
+
+  private Step ofFollower(Open open, PartitionImage state) {
+    PartitionLog log = open.partition().log();
+    // Each follower waits for a different time, so that they do not leave service together.
+    int turn = 1 + Math.max(0, state.replicas().indexOf(context.nodeId()));
+    boolean leaderHasThem =
+        state.hasLeader()
+            && state.isr().containsAll(state.replicas())
+            && open.unchanged().hasLasted(state.partitionEpoch(), turn);
+    int needed = context.topicConfigs().minInSyncReplicas(log.id().topic(), state.replicationFactor());
+    return LostStartRule.ofFollower(leaderHasThem, state.isr().size() > needed, hasRoom(log));
+  }
+
+  /** A rebuild copies the log again, and the missing part is assumed to be as large as the rest. */
+  private boolean hasRoom(PartitionLog log) {
+    if (freeBytes.isEmpty()) {
+      for (DirectoryStatus directory : logs.directories()) {
+        long free = directory.usableBytes() - directory.reserveBytes();
+        directory.logs().forEach(one -> freeBytes.put(one.id(), free));
+      }
+    }
+    return freeBytes.getOrDefault(log.id(), 0L) / 2 >= log.sizeInBytes();
+  }
+}
