@@ -33,7 +33,7 @@ public final class LostStartRule {
   }
 
   /**
-   * @param mayAdvance false for a topic whose old records never expire, and if the object store has
+   * @param mayAdvance false for an internal topic, and if the object store has
    *     even older records
    * @param hasRoom whether the disk has room for a rebuild
    */
@@ -46,9 +46,8 @@ public final class LostStartRule {
 
   /**
    * @param leaderHasThem whether the leader has had time for its own step, and has taken none
-   * @param isSpare whether the partition takes writes without this replica
    */
-  public static Step ofFollower(boolean leaderHasThem, boolean isSpare, boolean hasRoom) {
-    return leaderHasThem && isSpare && hasRoom ? Step.REBUILD : Step.WAIT;
+  public static Step ofFollower(boolean leaderHasThem,  boolean hasRoom) {
+    return leaderHasThem  && hasRoom ? Step.REBUILD : Step.WAIT;
   }
 }

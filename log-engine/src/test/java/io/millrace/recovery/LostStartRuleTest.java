@@ -22,8 +22,7 @@ class LostStartRuleTest {
 
   @ParameterizedTest
   @CsvSource({"true, true, REBUILD", "true, false, WAIT", "false, true, WAIT", "false, false, WAIT"})
-  void follower_leavesOnlyForARebuildThatStopsNoWrite(boolean isSpare, boolean hasRoom, Step step) {
-    assertThat(LostStartRule.ofFollower(true, isSpare, hasRoom)).isEqualTo(step);
-    assertThat(LostStartRule.ofFollower(false, isSpare, hasRoom)).isEqualTo(Step.WAIT);
+  void follower_leavesOnlyForARebuildThatCanEnd(boolean leaderHasThem, boolean hasRoom, Step step) {
+    assertThat(LostStartRule.ofFollower(leaderHasThem, hasRoom)).isEqualTo(step);
   }
 }

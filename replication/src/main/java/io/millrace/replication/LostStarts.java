@@ -38,14 +38,15 @@ final class LostStarts {
   /**
    * Moves the log start if that is due. The caller starts a rebuild.
    *
-   * @param end the first offset after the missing segments
+   * @param lostEnd the first offset after the missing segments
    */
-  Step advance(Open open, PartitionImage state, long end) {
+  Step advance(Open open, PartitionImage state, long lostEnd) {
     ReplicatedPartition partition = open.partition();
-    if (state.remote().hasRecords() && state.remote().endOffset() >= end) {
-      partition.dropLocalCopiesBefore(end);
+    if (state.remote().hasRecords() && state.remote().endOffset() >= lostEnd) {
+      partition.dropLocalCopiesBefore(lostEnd);
       return Step.WAIT;
     }
+    long end = endOfOldestPart(partition, state, lostEnd);
     Step step =
         state.leader() == context.nodeId() ? ofLeader(partition, state, end) : ofFollower(open, state);
     if (step == Step.ADVANCE_START) {
@@ -60,6 +61,19 @@ final class LostStarts {
     return step;
   }
 
+  /** Replicas can lack different numbers of segments, so the leader decides part by part. */
+  private static long endOfOldestPart(ReplicatedPartition partition, PartitionImage state, long lostEnd) {
+    long end = lostEnd;
+    for (int id : state.replicas()) {
+      ReplicaProgress follower = partition.progressOf(id);
+      long start = follower == null ? -1 : follower.logStart();
+      if (start > partition.log().logStartOffset()) {
+        end = Math.min(end, start);
+      }
+    }
+    return end;
+  }
+
   private Step ofLeader(ReplicatedPartition partition, PartitionImage state, long end) {
     PartitionLog log = partition.log();
     Set<Copy> others = EnumSet.noneOf(Copy.class);
@@ -69,7 +83,7 @@ final class LostStarts {
       }
     }
     boolean mayAdvance =
-        log.config().delete()
+        !log.id().topic().startsWith("__")
             && !state.remote().hasRecords()
             && end <= log.highWatermark()
             && context.standing().get() == BrokerStanding.CONFIRMED;
@@ -97,8 +111,7 @@ final class LostStarts {
         state.hasLeader()
             && state.isr().containsAll(state.replicas())
             && open.unchanged().hasLasted(state.partitionEpoch(), turn);
-    int needed = context.topicConfigs().minInSyncReplicas(log.id().topic(), state.replicationFactor());
-    return LostStartRule.ofFollower(leaderHasThem, state.isr().size() > needed, hasRoom(log));
+    return LostStartRule.ofFollower(leaderHasThem,  hasRoom(log));
   }
 
   /** A rebuild copies the log again, and the missing part is assumed to be as large as the rest. */

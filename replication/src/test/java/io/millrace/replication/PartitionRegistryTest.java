@@ -1,5 +1,7 @@
 package io.millrace.replication;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.millrace.metadata.image.RemoteLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -335,6 +337,61 @@ class PartitionRegistryTest {
 
     assertThat(endAfterRepair(registry)).isEqualTo(1);
     assertThat(logs.setAsideLogs()).extracting(SetAsideLog::reason).containsExactly(Reason.SUPERSEDED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"orders, 1", "__schema_registry, 0"})
+  void onlyReplica_startsAfterItsRemovedSegment_unlessItsTopicIsInternal(String name, long start) throws IOException {
+    assertThat(startWithoutFirstSegment(topic(ID.topicId(), name, 1, 2), 1L << 30).logStartOffset()).isEqualTo(start);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void followerWithoutItsOldestSegment_leavesServiceOnlyIfARebuildFits(boolean fits) throws IOException {
+    PartitionLog log = startWithoutFirstSegment(ledByBroker2(RemoteLog.NONE), fits ? 1L << 30 : 150_000);
+
+    assertThat(log.isOffline()).isEqualTo(fits);
+  }
+
+  @Test
+  void removedCopyOfAnUploadedSegment_isNoDamage() throws IOException {
+    PartitionLog log = startWithoutFirstSegment(ledByBroker2(new RemoteLog(1, "manifest", 0, 1, 1, 100_000)), 1L << 30);
+
+    assertThat(log.isOffline()).isFalse();
+    assertThat(log.damage()).isNull();
+  }
+
+  private static TopicsImage ledByBroker2(RemoteLog remote) {
+    var state = new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 2, 2).withRemote(remote);
+    return TopicsImage.EMPTY.with(new TopicImage(ID.topicId(), ID.topic(), List.of(state)));
+  }
+
+  /** The log had two segments with one record of 100 KB each. */
+  private PartitionLog startWithoutFirstSegment(TopicsImage topics, long freeBytes) throws IOException {
+    var id = new TopicPartitionId(ID.topicId(), Objects.requireNonNull(topics.topic(ID.topicId())).name(), 0);
+    SimulatedStorage disk = new SimulatedStorage("disk");
+    LogManager before = logs(disk);
+    PartitionLog log = before.getOrCreate(id,
+        new TopicSettings(1, () -> MetadataImage.EMPTY, Map.of("internal.segment.bytes", "150000")).logConfig(id.topic()));
+    for (int offset = 0; offset < 2; offset++) {
+      log.appendAsFollower(Batches.ofLeader(offset, 1, 1_700_000_000_000L, "v".repeat(100_000)));
+      ManualLoop.runAll(append, flush);
+    }
+    log.setHighWatermark(2);
+    before.shutdown();
+    ManualLoop.runAll(append, flush);
+    disk.delete(id.directoryName() + "/00000000000000000000.log");
+    LogManager logs = logs(disk);
+    disk.limitBytes(disk.usedBytes() + freeBytes);
+    BrokerImage other = new BrokerImage(2, 12, new Uuid(5, 2), new Uuid(6, 2), null, List.of(), false, false, new BrokerStorage(true, 0, Map.of()));
+    var cluster = new ClusterImage("c", image().cluster().brokers().with(2, other));
+
+    PartitionRegistry registry = registry(logs, new MetadataImage(1, 1, cluster, topics, ConfigsImage.EMPTY, 0), new SilentLeaders());
+    for (int round = 0; round < 3; round++) {
+      endAfterRepair(registry);
+      clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
+    }
+    return Objects.requireNonNull(logs.log(id));
   }
 
   @Test

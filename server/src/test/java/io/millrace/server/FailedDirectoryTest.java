@@ -173,6 +173,40 @@ class FailedDirectoryTest {
     TestNodes.start(properties).close();
   }
 
+  @Test
+  void disksThatAreAddedRenamedOrEmptiedByHand_stopNothing() throws Exception {
+    Path first = directory.resolve("first");
+    Path added = directory.resolve("added");
+    Properties properties = TestNodes.single(first);
+    properties.setProperty("metadata.log.dir", directory.resolve("metadata").toString());
+    try (Node node = TestNodes.start(properties);
+        Admin admin = admin(node)) {
+      admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
+      produceToAll(node);
+    }
+
+    Files.createDirectories(added.resolve("lost+found"));
+    Path renamed = Files.move(first, directory.resolve("renamed"));
+    assertWritesReach(2, properties, added + "," + renamed);
+
+    Files.move(renamed.resolve(TOPIC + "-0"), added.resolve(TOPIC + "-0"));
+    assertWritesReach(3, properties, added + "," + renamed);
+
+    for (int i = 1; i < PARTITIONS; i++) {
+      Files.move(renamed.resolve(TOPIC + "-" + i), added.resolve(TOPIC + "-" + i));
+    }
+    assertWritesReach(4, properties, added.toString());
+  }
+
+  private static void assertWritesReach(long end, Properties properties, String directories) throws Exception {
+    properties.setProperty("log.dirs", directories);
+    try (Node node = TestNodes.start(properties);
+        Admin admin = admin(node)) {
+      produceToAll(node);
+      assertThat(ends(admin)).containsOnly(end);
+    }
+  }
+
   private static List<Long> ends(Admin admin) throws Exception {
     List<Long> ends = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {

@@ -240,7 +240,8 @@ public final class LogRecovery {
     }
     if (firstStoredOffset(segments) > logStart) {
       LOG.warn(
-          "the oldest segments are missing; see docs/reference/files.md path={}/{} from={} to={}",
+          "the oldest segments are missing. They are copied from another replica, or else the log will"
+ + " start after them; see docs/reference/files.md path={}/{} from={} to={}",
           storage.describe(),
           directory,
           logStart,

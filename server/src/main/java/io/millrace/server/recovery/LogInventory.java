@@ -30,11 +30,11 @@ public final class LogInventory {
   private final boolean isFirstStart;
 
   /**
-   * @param kept the ends of the closed logs
+   * @param aside the ends of the logs that were set aside
    * @param isFirstStart since the recovery. Only then are timestamps and samples needed, which cost
    *     some reads for each log
    */
-  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> kept, boolean isFirstStart) {
+  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> aside, boolean isFirstStart) {
     this.isFirstStart = isFirstStart;
     for (SetAsideLog log : logs.setAsideLogs()) {
       // A superseded log has the name of a topic, but no claim to it.
@@ -43,7 +43,7 @@ public final class LogInventory {
             log.id(),
             log.hasName() ? log.id().topic() : "",
             log.reason() == SetAsideLog.Reason.DELETED ? Use.DELETED : Use.SET_ASIDE,
-            readable(kept.getOrDefault(log.id(), EpochEnd.UNKNOWN)),
+            readable(aside.getOrDefault(log.id(), EpochEnd.UNKNOWN)),
             0);
       }
     }

@@ -43,7 +43,7 @@ record RecoveryReport(Console console, int nodeId, RecoveryPlan plan) {
     console.say(
         adoptTopics
             ? "- The configs of topics that were created since. These topics will be adopted from the brokers' logs, with default configs and unlimited retention."
-            : "- Topics that were created since. Their logs are kept, and --adopt-topics brings them back.");
+            : "- Topics that were created since. Their logs are set aside, and --adopt-topics brings them back.");
     console.say(
         "- The configs of topics that were deleted and created again since. The topic that was in use keeps the name, and the other becomes a deleted topic.");
     console.say(
