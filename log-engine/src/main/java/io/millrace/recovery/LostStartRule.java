@@ -33,7 +33,7 @@ public final class LostStartRule {
   }
 
   /**
-   * @param mayAdvance false for an internal topic, and if the object store has
+   * @param mayAdvance false for the only replica of a compacted topic, and if the object store has
    *     even older records
    * @param hasRoom whether the disk has room for a rebuild
    */

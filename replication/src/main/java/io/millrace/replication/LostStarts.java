@@ -82,8 +82,9 @@ final class LostStarts {
         others.add(copyOf(partition.progressOf(id), state, end));
       }
     }
+    // Old records of a compacted topic are still current, and one replica may have had an accident.
     boolean mayAdvance =
-        !log.id().topic().startsWith("__")
+        (log.config().delete() || !others.isEmpty())
             && !state.remote().hasRecords()
             && end <= log.highWatermark()
             && context.standing().get() == BrokerStanding.CONFIRMED;
@@ -109,6 +110,7 @@ final class LostStarts {
     int turn = 1 + Math.max(0, state.replicas().indexOf(context.nodeId()));
     boolean leaderHasThem =
         state.hasLeader()
+ && !state.remote().hasRecords() // a leader that has the records will upload them
             && state.isr().containsAll(state.replicas())
             && open.unchanged().hasLasted(state.partitionEpoch(), turn);
     return LostStartRule.ofFollower(leaderHasThem,  hasRoom(log));

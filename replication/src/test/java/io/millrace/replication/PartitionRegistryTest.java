@@ -340,8 +340,8 @@ class PartitionRegistryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"orders, 1", "__schema_registry, 0"})
-  void onlyReplica_startsAfterItsRemovedSegment_unlessItsTopicIsInternal(String name, long start) throws IOException {
+  @CsvSource({"orders, 1", "compacted, 0"})
+  void onlyReplica_startsAfterItsRemovedSegment_unlessItsTopicIsCompacted(String name, long start) throws IOException {
     assertThat(startWithoutFirstSegment(topic(ID.topicId(), name, 1, 2), 1L << 30).logStartOffset()).isEqualTo(start);
   }
 
@@ -386,7 +386,7 @@ class PartitionRegistryTest {
     BrokerImage other = new BrokerImage(2, 12, new Uuid(5, 2), new Uuid(6, 2), null, List.of(), false, false, new BrokerStorage(true, 0, Map.of()));
     var cluster = new ClusterImage("c", image().cluster().brokers().with(2, other));
 
-    PartitionRegistry registry = registry(logs, new MetadataImage(1, 1, cluster, topics, ConfigsImage.EMPTY, 0), new SilentLeaders());
+    PartitionRegistry registry = registry(logs, new MetadataImage(1, 1, cluster, topics, ConfigsImage.EMPTY.with(ConfigResource.topic("compacted"), "cleanup.policy", "compact"), 0), new SilentLeaders());
     for (int round = 0; round < 3; round++) {
       endAfterRepair(registry);
       clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);

@@ -443,12 +443,16 @@ final class LogTrimmer {
     for (int i = 0; i < Math.min(segments.size() - 1, SEGMENTS_PER_STEP); i++) {
       Segment segment = segments.get(i);
       bytes -= segment.endPosition();
-      if (isRemovedByHand(segment)) { // its age is unknown, so it goes with the next segment
-        expired = segment.nextOffset() <= state.offsets.logStartAcquire() ? i + 1 : expired;
-      } else if (mayGo(segment, bytes, nowMs)) {
-        expired = i + 1;
-      } else if (segment.endPosition() > 0) { // an empty one is removed with the next
-        break;
+      try {
+        if (mayGo(segment, bytes, nowMs)) {
+          expired = i + 1;
+        } else if (segment.endPosition() > 0) { // an empty one is removed with the next
+          break;
+        }
+      } catch (IOException e) {
+        if (!isRemovedByHand(segment)) { // without its file, a segment goes with the next too
+          throw e;
+        }
       }
     }
     return expired;
