@@ -157,9 +157,9 @@ public interface LogManager {
   }
 
   /**
-   * Sets a log that has not been used since the start aside under a new topic id, so that
-   * its partition can go on without it. Does nothing if there is no such log. Blocks on the disk;
-   * any thread.
+   * Sets a log that has not been used since the start aside under a new topic id, so that its
+   * partition can go on without it. Does nothing if there is no such log. Blocks on the disk; any
+   * thread.
    *
    * @throws LogStorageException if the disk fails
    */

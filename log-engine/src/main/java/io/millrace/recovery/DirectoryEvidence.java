@@ -1,8 +1,8 @@
 package io.millrace.recovery;
 
 import io.millrace.api.Internal;
-import org.jspecify.annotations.Nullable;
 import io.millrace.protocol.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the files of a data directory say about the directory's age, as the start found them. A

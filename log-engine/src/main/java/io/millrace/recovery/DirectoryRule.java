@@ -1,13 +1,13 @@
 package io.millrace.recovery;
 
 import io.millrace.api.Internal;
-import java.util.List;
-import java.util.function.LongPredicate;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.millrace.protocol.Uuid;
 import io.millrace.recovery.DirectoryEvidence.Position;
 import io.millrace.recovery.DirectoryEvidence.Run;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a broker's directories or the metadata have gone back in time. */
 @Internal

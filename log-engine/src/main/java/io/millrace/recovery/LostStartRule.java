@@ -47,7 +47,7 @@ public final class LostStartRule {
   /**
    * @param leaderHasThem whether the leader has had time for its own step, and has taken none
    */
-  public static Step ofFollower(boolean leaderHasThem,  boolean hasRoom) {
-    return leaderHasThem  && hasRoom ? Step.REBUILD : Step.WAIT;
+  public static Step ofFollower(boolean leaderHasThem, boolean hasRoom) {
+    return leaderHasThem && hasRoom ? Step.REBUILD : Step.WAIT;
   }
 }

@@ -1,19 +1,21 @@
 package io.millrace.log;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
-import org.junit.jupiter.api.BeforeEach;
+import io.millrace.log.storage.LogFile;
 import java.io.IOException;
 import java.util.List;
-import io.millrace.log.storage.LogFile;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.millrace.log.segment.SegmentFiles;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** What operators do to the files of a log, and what must not stop the log or its directory. */
 class HarmlessEventsTest {
-  private final LogFixture fixture = LogFixture.withoutJournal("segment.bytes", "200", "retention.ms", "3600000");
+  private final LogFixture fixture =
+      LogFixture.withoutJournal("segment.bytes", "200", "retention.ms", "3600000");
 
   @BeforeEach
   void writeFourSegmentsAndStop() {
@@ -26,7 +28,8 @@ class HarmlessEventsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {".*index", ".*snapshot", ".*checkpoint.*", "journal.*", ".clean-shutdown"})
+  @ValueSource(
+      strings = {".*index", ".*snapshot", ".*checkpoint.*", "journal.*", ".clean-shutdown"})
   void filesThatRunbooksDelete_areWrittenAgain(String names) throws IOException {
     remove(names);
 

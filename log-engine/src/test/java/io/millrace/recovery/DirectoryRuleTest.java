@@ -1,16 +1,17 @@
 package io.millrace.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.Uuid;
+import io.millrace.recovery.DirectoryEvidence.Position;
+import io.millrace.recovery.DirectoryEvidence.Run;
+import io.millrace.recovery.DirectoryRule.Metadata;
+import io.millrace.recovery.DirectoryRule.Verdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import io.millrace.protocol.Uuid;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.millrace.recovery.DirectoryEvidence.Position;
-import io.millrace.recovery.DirectoryEvidence.Run;
-import io.millrace.recovery.DirectoryRule.Metadata;
-import io.millrace.recovery.DirectoryRule.Verdict;
 
 /** Tries every state of each file, in every pair of directories. */
 class DirectoryRuleTest {
@@ -27,10 +28,16 @@ class DirectoryRuleTest {
     var metadata = new Metadata("ours", MARKS, LAST_RUN, revision -> revision < 10);
     for (List<DirectoryEvidence> pair : pairs()) {
       boolean bothMissARun = pair.stream().allMatch(one -> EARLIER_RUN.equals(one.lastRun()));
-      List<Uuid> older = pair.stream().filter(one -> OLD_MARK.equals(one.mark())).map(DirectoryEvidence::id).toList();
+      List<Uuid> older =
+          pair.stream()
+              .filter(one -> OLD_MARK.equals(one.mark()))
+              .map(DirectoryEvidence::id)
+              .toList();
 
-      assertThat(DirectoryRule.judge(pair, true, metadata)).isEqualTo(new Verdict(bothMissARun, older, areCurrent(pair)));
-      assertThat(DirectoryRule.judge(pair, false, metadata)).isEqualTo(new Verdict(false, older, areCurrent(pair)));
+      assertThat(DirectoryRule.judge(pair, true, metadata))
+          .isEqualTo(new Verdict(bothMissARun, older, areCurrent(pair)));
+      assertThat(DirectoryRule.judge(pair, false, metadata))
+          .isEqualTo(new Verdict(false, older, areCurrent(pair)));
     }
   }
 
@@ -38,7 +45,8 @@ class DirectoryRuleTest {
   void evidenceFromBeforeARecovery_provesNothing() {
     var metadata = new Metadata("ours", MARKS, LAST_RUN, revision -> true);
     for (List<DirectoryEvidence> pair : pairs()) {
-      assertThat(DirectoryRule.judge(pair, true, metadata)).isEqualTo(new Verdict(false, List.of(), false));
+      assertThat(DirectoryRule.judge(pair, true, metadata))
+          .isEqualTo(new Verdict(false, List.of(), false));
     }
   }
 
@@ -46,7 +54,8 @@ class DirectoryRuleTest {
   void directoriesThatTheMetadataDoNotKnow_areNotRestored() {
     var metadata = new Metadata("ours", Map.of(), null, revision -> revision < 10);
     for (List<DirectoryEvidence> pair : pairs()) {
-      assertThat(DirectoryRule.judge(pair, true, metadata)).isEqualTo(new Verdict(false, List.of(), areCurrent(pair)));
+      assertThat(DirectoryRule.judge(pair, true, metadata))
+          .isEqualTo(new Verdict(false, List.of(), areCurrent(pair)));
     }
   }
 
@@ -55,7 +64,9 @@ class DirectoryRuleTest {
   }
 
   private static List<List<DirectoryEvidence>> pairs() {
-    return states(FIRST).stream().flatMap(first -> states(SECOND).stream().map(second -> List.of(first, second))).toList();
+    return states(FIRST).stream()
+        .flatMap(first -> states(SECOND).stream().map(second -> List.of(first, second)))
+        .toList();
   }
 
   private static List<DirectoryEvidence> states(Uuid id) {
@@ -64,7 +75,8 @@ class DirectoryRuleTest {
     List<DirectoryEvidence> all = new ArrayList<>();
     for (Long mark : Arrays.asList(null, OLD_MARK, 20L, 21L)) {
       for (Run run : Arrays.asList(null, EARLIER_RUN, sameProcess, LAST_RUN, later)) {
-        for (Position position : Arrays.asList(null, CURRENT, new Position("ours", 9), new Position("theirs", 20))) {
+        for (Position position :
+            Arrays.asList(null, CURRENT, new Position("ours", 9), new Position("theirs", 20))) {
           all.add(new DirectoryEvidence(id, mark, run, position));
         }
       }

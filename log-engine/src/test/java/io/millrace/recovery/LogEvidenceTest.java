@@ -1,19 +1,20 @@
 package io.millrace.recovery;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.recovery.LastStop.Checkpoint;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.HashSet;
+import io.millrace.recovery.LogEvidence.Entry;
 import io.millrace.recovery.LogEvidence.IdFile;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
 import io.millrace.recovery.LogEvidence.Sign;
+import io.millrace.recovery.LogEvidence.Verdict;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.millrace.recovery.LogEvidence.Entry;
-import io.millrace.recovery.LogEvidence.Verdict;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogEvidenceTest {
 
@@ -56,20 +57,30 @@ class LogEvidenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, false, CLEAN", "true, true, CRASH", "false, false, CRASH", "false, true, CRASH"})
+  @CsvSource({
+    "true, false, CLEAN",
+    "true, true, CRASH",
+    "false, false, CRASH",
+    "false, true, CRASH"
+  })
   void stop_isCleanOnlyIfAllWitnessesAgree(boolean marked, boolean running, LastStop expected) {
     assertThat(LastStop.judge(marked, Checkpoint.INTACT, running)).isEqualTo(expected);
-    assertThat(LastStop.judge(marked, Checkpoint.DIFFERS_FROM_COPY, running)).isEqualTo(LastStop.CRASH);
-    assertThat(LastStop.judge(marked, Checkpoint.MISSING_OR_DAMAGED, running)).isEqualTo(LastStop.UNKNOWN);
+    assertThat(LastStop.judge(marked, Checkpoint.DIFFERS_FROM_COPY, running))
+        .isEqualTo(LastStop.CRASH);
+    assertThat(LastStop.judge(marked, Checkpoint.MISSING_OR_DAMAGED, running))
+        .isEqualTo(LastStop.UNKNOWN);
   }
 
   private static Verdict lookUp(LogEvidence evidence) {
     Set<String> facts = new HashSet<>();
-    facts.addAll(List.of(evidence.lastStop().name(), evidence.idFile().name(), evidence.entry().name()));
+    facts.addAll(
+        List.of(evidence.lastStop().name(), evidence.idFile().name(), evidence.entry().name()));
     evidence.signs().forEach(sign -> facts.add(sign.name()));
     for (String line : TABLE) {
       String[] words = line.split(":? ", -1);
-      if (Stream.of(words).skip(1).allMatch(word -> facts.contains(word.replace("-", "")) != word.startsWith("-"))) {
+      if (Stream.of(words)
+          .skip(1)
+          .allMatch(word -> facts.contains(word.replace("-", "")) != word.startsWith("-"))) {
         return Verdict.valueOf(words[0]);
       }
     }
@@ -81,7 +92,8 @@ class LogEvidenceTest {
     for (LastStop lastStop : LastStop.values()) {
       for (IdFile idFile : IdFile.values()) {
         for (Entry entry : Entry.values()) {
-          Subsets.of(Sign.values()).forEach(signs -> all.add(new LogEvidence(lastStop, idFile, entry, signs)));
+          Subsets.of(Sign.values())
+              .forEach(signs -> all.add(new LogEvidence(lastStop, idFile, entry, signs)));
         }
       }
     }

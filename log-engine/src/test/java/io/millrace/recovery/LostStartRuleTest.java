@@ -1,11 +1,12 @@
 package io.millrace.recovery;
 
-import io.millrace.recovery.LostStartRule.Copy;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import io.millrace.recovery.LostStartRule.Step;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.recovery.LostStartRule.Copy;
+import io.millrace.recovery.LostStartRule.Step;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LostStartRuleTest {
 
@@ -15,13 +16,19 @@ class LostStartRuleTest {
     for (Set<Copy> others : Subsets.of(Copy.values())) {
       Step step = LostStartRule.ofLeader(others, mayAdvance, hasRoom);
 
-      assertThat(step == Step.ADVANCE_START).isEqualTo(mayAdvance && Set.of(Copy.NONE).containsAll(others));
+      assertThat(step == Step.ADVANCE_START)
+          .isEqualTo(mayAdvance && Set.of(Copy.NONE).containsAll(others));
       assertThat(step == Step.REBUILD).isEqualTo(hasRoom && others.contains(Copy.ELECTABLE));
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true, REBUILD", "true, false, WAIT", "false, true, WAIT", "false, false, WAIT"})
+  @CsvSource({
+    "true, true, REBUILD",
+    "true, false, WAIT",
+    "false, true, WAIT",
+    "false, false, WAIT"
+  })
   void follower_leavesOnlyForARebuildThatCanEnd(boolean leaderHasThem, boolean hasRoom, Step step) {
     assertThat(LostStartRule.ofFollower(leaderHasThem, hasRoom)).isEqualTo(step);
   }

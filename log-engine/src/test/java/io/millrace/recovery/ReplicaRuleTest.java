@@ -1,12 +1,13 @@
 package io.millrace.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.recovery.ReplicaRule.Action;
 import io.millrace.recovery.ReplicaRule.Assignment;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
 import io.millrace.recovery.ReplicaRule.Log;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaRuleTest {
 

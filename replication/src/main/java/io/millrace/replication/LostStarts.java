@@ -1,24 +1,24 @@
 package io.millrace.replication;
 
 import io.millrace.concurrent.ConfinedTo;
-import io.millrace.recovery.LostStartRule.Copy;
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.recovery.LostStartRule;
+import io.millrace.recovery.LostStartRule.Copy;
+import io.millrace.recovery.LostStartRule.Step;
+import io.millrace.replication.ReplicaState.Open;
+import io.millrace.replication.leader.ReplicaProgress;
 import java.util.EnumSet;
 import java.util.HashMap;
-import io.millrace.log.LogManager;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.millrace.recovery.LostStartRule;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.millrace.replication.ReplicaState.Open;
-import io.millrace.metadata.image.PartitionImage;
-import io.millrace.log.PartitionLog;
-import io.millrace.replication.leader.ReplicaProgress;
-import java.util.Set;
-import io.millrace.recovery.LostStartRule.Step;
-import io.millrace.concurrent.TaskFailures;
-import io.millrace.log.TopicPartitionId;
 
 /** Gathers the facts for {@link LostStartRule}. An instance serves one round of repairs. */
 @ConfinedTo("the registry's loop")
@@ -48,7 +48,9 @@ final class LostStarts {
     }
     long end = endOfOldestPart(partition, state, lostEnd);
     Step step =
-        state.leader() == context.nodeId() ? ofLeader(partition, state, end) : ofFollower(open, state);
+        state.leader() == context.nodeId()
+            ? ofLeader(partition, state, end)
+            : ofFollower(open, state);
     if (step == Step.ADVANCE_START) {
       LOG.warn(
           "no replica has the oldest segments any more, so the log now starts after them partition={} from={} to={}",
@@ -62,7 +64,8 @@ final class LostStarts {
   }
 
   /** Replicas can lack different numbers of segments, so the leader decides part by part. */
-  private static long endOfOldestPart(ReplicatedPartition partition, PartitionImage state, long lostEnd) {
+  private static long endOfOldestPart(
+      ReplicatedPartition partition, PartitionImage state, long lostEnd) {
     long end = lostEnd;
     for (int id : state.replicas()) {
       ReplicaProgress follower = partition.progressOf(id);
@@ -110,10 +113,10 @@ final class LostStarts {
     int turn = 1 + Math.max(0, state.replicas().indexOf(context.nodeId()));
     boolean leaderHasThem =
         state.hasLeader()
- && !state.remote().hasRecords() // a leader that has the records will upload them
+            && !state.remote().hasRecords() // a leader that has the records will upload them
             && state.isr().containsAll(state.replicas())
             && open.unchanged().hasLasted(state.partitionEpoch(), turn);
-    return LostStartRule.ofFollower(leaderHasThem,  hasRoom(log));
+    return LostStartRule.ofFollower(leaderHasThem, hasRoom(log));
   }
 
   /** A rebuild copies the log again, and the missing part is assumed to be as large as the rest. */

@@ -1,23 +1,23 @@
 package io.millrace.replication;
 
-import io.millrace.recovery.LostStartRule.Step;
-import io.millrace.replication.ReplicaState.Damaged.Attempt;
-import java.util.function.BiConsumer;
 import io.millrace.concurrent.ConfinedTo;
-import io.millrace.replication.ReplicaState.Damaged;
-import java.util.List;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogStorageException;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.recovery.LostStartRule.Step;
+import io.millrace.replication.ReplicaState.Damaged;
+import io.millrace.replication.ReplicaState.Damaged.Attempt;
+import io.millrace.replication.ReplicaState.Open;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.millrace.metadata.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
-import io.millrace.replication.ReplicaState.Open;
-import io.millrace.metadata.image.PartitionImage;
-import io.millrace.log.PartitionLog;
-import io.millrace.metadata.image.TopicImage;
-import io.millrace.log.TopicPartitionId;
 
 /** Takes damaged replicas out of service and repairs their logs, as {@link RepairRule} allows. */
 @ConfinedTo("the registry's loop")
@@ -72,10 +72,12 @@ final class ReplicaRepairs {
       return;
     }
     long lostEnd = partition.log().lostStartEnd();
-    boolean needsRebuild = lostEnd < 0
-        ? partition.log().damage() != null // the log start may just have passed the damage
-        : lostStarts.advance(open, state, lostEnd) == Step.REBUILD;
-    if (needsRebuild && RepairRule.canLeaveService(
+    boolean needsRebuild =
+        lostEnd < 0
+            ? partition.log().damage() != null // the log start may just have passed the damage
+            : lostStarts.advance(open, state, lostEnd) == Step.REBUILD;
+    if (needsRebuild
+        && RepairRule.canLeaveService(
             image, topic, state, context.nodeId(), context.standing().get(), partition::blocks)) {
       partition.takeOutOfService("its data is damaged: " + damage);
     }

@@ -1,8 +1,8 @@
 package io.millrace.replication;
 
+import io.millrace.log.TopicPartitionId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import io.millrace.log.TopicPartitionId;
 
 /**
  * The state of one partition on this broker. A partition has no state if the broker has nothing to

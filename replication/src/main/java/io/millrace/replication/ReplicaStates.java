@@ -1,15 +1,15 @@
 package io.millrace.replication;
 
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.protocol.Uuid;
 import io.millrace.replication.ReplicaState.Closing;
 import java.util.Collection;
-import java.util.concurrent.ConcurrentHashMap;
-import io.millrace.concurrent.ConfinedTo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import io.millrace.log.TopicPartitionId;
-import io.millrace.protocol.Uuid;
 
 /** The {@link ReplicaState} of each partition. A topic keeps its states if its name changes. */
 @ConfinedTo("the registry's loop; states and partitions are read by any thread")

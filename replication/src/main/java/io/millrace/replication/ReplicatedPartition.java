@@ -1,11 +1,9 @@
 package io.millrace.replication;
 
-import io.millrace.log.LogStorageException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
+import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TopicPartitionId;
@@ -25,6 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This broker's replica of one partition: the log, and the role that the metadata gives it.

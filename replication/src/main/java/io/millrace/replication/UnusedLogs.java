@@ -1,32 +1,34 @@
 package io.millrace.replication;
 
-import io.millrace.recovery.ReplicaRule.Action;
-import io.millrace.recovery.ReplicaRule.Assignment;
-import io.millrace.replication.ReplicaState.Closing;
-import java.util.concurrent.CompletableFuture;
 import io.millrace.concurrent.ConfinedTo;
-import java.util.LinkedHashSet;
-import io.millrace.recovery.ReplicaRule.Log;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogStorageException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.millrace.metadata.image.MetadataImage;
-import io.millrace.replication.ReplicaState.Moved;
-import org.jspecify.annotations.Nullable;
-import io.millrace.metadata.image.PartitionImage;
 import io.millrace.log.PartitionLog;
-import java.util.function.Predicate;
-import io.millrace.recovery.ReplicaRule;
-import java.util.Set;
 import io.millrace.log.SetAsideLog;
-import java.util.function.Supplier;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
+import io.millrace.recovery.ReplicaRule;
+import io.millrace.recovery.ReplicaRule.Action;
+import io.millrace.recovery.ReplicaRule.Assignment;
+import io.millrace.recovery.ReplicaRule.Log;
+import io.millrace.replication.ReplicaState.Closing;
+import io.millrace.replication.ReplicaState.Moved;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Gathers the facts about logs that no replica is using, and does what {@link ReplicaRule} says. */
+/**
+ * Gathers the facts about logs that no replica is using, and does what {@link ReplicaRule} says.
+ */
 @ConfinedTo("the registry's loop")
 final class UnusedLogs {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);

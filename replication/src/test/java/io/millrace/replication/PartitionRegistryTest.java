@@ -1,7 +1,5 @@
 package io.millrace.replication;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.millrace.metadata.image.RemoteLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +35,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.Reassignment;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
@@ -54,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -321,7 +321,8 @@ class PartitionRegistryTest {
         delta(
             List.of(
                 new PartitionChange(ID.topicId(), ID.topic(), 0, state, null),
-                new PartitionChange(ID.topicId(), "old", 0, null, after.topics().partition(ID.topicId(), 0)))),
+                new PartitionChange(
+                    ID.topicId(), "old", 0, null, after.topics().partition(ID.topicId(), 0)))),
         after);
 
     assertThat(endAfterRepair(registry)).isEqualTo(1);
@@ -336,26 +337,34 @@ class PartitionRegistryTest {
     var registry = startWithFormerLog(withTopics(topic(ID.topicId(), ID.topic(), 1, 2)), logs);
 
     assertThat(endAfterRepair(registry)).isEqualTo(1);
-    assertThat(logs.setAsideLogs()).extracting(SetAsideLog::reason).containsExactly(Reason.SUPERSEDED);
+    assertThat(logs.setAsideLogs())
+        .extracting(SetAsideLog::reason)
+        .containsExactly(Reason.SUPERSEDED);
   }
 
   @ParameterizedTest
   @CsvSource({"orders, 1", "compacted, 0"})
-  void onlyReplica_startsAfterItsRemovedSegment_unlessItsTopicIsCompacted(String name, long start) throws IOException {
-    assertThat(startWithoutFirstSegment(topic(ID.topicId(), name, 1, 2), 1L << 30).logStartOffset()).isEqualTo(start);
+  void onlyReplica_startsAfterItsRemovedSegment_unlessItsTopicIsCompacted(String name, long start)
+      throws IOException {
+    assertThat(startWithoutFirstSegment(topic(ID.topicId(), name, 1, 2), 1L << 30).logStartOffset())
+        .isEqualTo(start);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void followerWithoutItsOldestSegment_leavesServiceOnlyIfARebuildFits(boolean fits) throws IOException {
-    PartitionLog log = startWithoutFirstSegment(ledByBroker2(RemoteLog.NONE), fits ? 1L << 30 : 150_000);
+  void followerWithoutItsOldestSegment_leavesServiceOnlyIfARebuildFits(boolean fits)
+      throws IOException {
+    PartitionLog log =
+        startWithoutFirstSegment(ledByBroker2(RemoteLog.NONE), fits ? 1L << 30 : 150_000);
 
     assertThat(log.isOffline()).isEqualTo(fits);
   }
 
   @Test
   void removedCopyOfAnUploadedSegment_isNoDamage() throws IOException {
-    PartitionLog log = startWithoutFirstSegment(ledByBroker2(new RemoteLog(1, "manifest", 0, 1, 1, 100_000)), 1L << 30);
+    PartitionLog log =
+        startWithoutFirstSegment(
+            ledByBroker2(new RemoteLog(1, "manifest", 0, 1, 1, 100_000)), 1L << 30);
 
     assertThat(log.isOffline()).isFalse();
     assertThat(log.damage()).isNull();
@@ -367,12 +376,19 @@ class PartitionRegistryTest {
   }
 
   /** The log had two segments with one record of 100 KB each. */
-  private PartitionLog startWithoutFirstSegment(TopicsImage topics, long freeBytes) throws IOException {
-    var id = new TopicPartitionId(ID.topicId(), Objects.requireNonNull(topics.topic(ID.topicId())).name(), 0);
+  private PartitionLog startWithoutFirstSegment(TopicsImage topics, long freeBytes)
+      throws IOException {
+    var id =
+        new TopicPartitionId(
+            ID.topicId(), Objects.requireNonNull(topics.topic(ID.topicId())).name(), 0);
     SimulatedStorage disk = new SimulatedStorage("disk");
     LogManager before = logs(disk);
-    PartitionLog log = before.getOrCreate(id,
-        new TopicSettings(1, () -> MetadataImage.EMPTY, Map.of("internal.segment.bytes", "150000")).logConfig(id.topic()));
+    PartitionLog log =
+        before.getOrCreate(
+            id,
+            new TopicSettings(
+                    1, () -> MetadataImage.EMPTY, Map.of("internal.segment.bytes", "150000"))
+                .logConfig(id.topic()));
     for (int offset = 0; offset < 2; offset++) {
       log.appendAsFollower(Batches.ofLeader(offset, 1, 1_700_000_000_000L, "v".repeat(100_000)));
       ManualLoop.runAll(append, flush);
@@ -383,10 +399,31 @@ class PartitionRegistryTest {
     disk.delete(id.directoryName() + "/00000000000000000000.log");
     LogManager logs = logs(disk);
     disk.limitBytes(disk.usedBytes() + freeBytes);
-    BrokerImage other = new BrokerImage(2, 12, new Uuid(5, 2), new Uuid(6, 2), null, List.of(), false, false, new BrokerStorage(true, 0, Map.of()));
+    BrokerImage other =
+        new BrokerImage(
+            2,
+            12,
+            new Uuid(5, 2),
+            new Uuid(6, 2),
+            null,
+            List.of(),
+            false,
+            false,
+            new BrokerStorage(true, 0, Map.of()));
     var cluster = new ClusterImage("c", image().cluster().brokers().with(2, other));
 
-    PartitionRegistry registry = registry(logs, new MetadataImage(1, 1, cluster, topics, ConfigsImage.EMPTY.with(ConfigResource.topic("compacted"), "cleanup.policy", "compact"), 0), new SilentLeaders());
+    PartitionRegistry registry =
+        registry(
+            logs,
+            new MetadataImage(
+                1,
+                1,
+                cluster,
+                topics,
+                ConfigsImage.EMPTY.with(
+                    ConfigResource.topic("compacted"), "cleanup.policy", "compact"),
+                0),
+            new SilentLeaders());
     for (int round = 0; round < 3; round++) {
       endAfterRepair(registry);
       clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
@@ -467,7 +504,8 @@ class PartitionRegistryTest {
     PartitionImage state = image.topics().partition(ID.topicId(), 0);
 
     registry.onImage(
-        delta(List.of(new PartitionChange(ID.topicId(), ID.topic(), 0, state, null))), image);
+        delta(List.of(new PartitionChange(ID.topicId(), ID.topic(), 0, state, null))),
+        withTopics(purged(ID.topicId())));
     loop.run();
     append.run();
     assertThat(logs.log(ID)).isNotNull();

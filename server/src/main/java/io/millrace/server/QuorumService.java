@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.recovery.DirectoryRule;
 import io.millrace.concurrent.Futures;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.health.Finding;
@@ -13,6 +12,7 @@ import io.millrace.metadata.quorum.RecoveredStorage;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.AddInitialUser;
 import io.millrace.metadata.request.DescribeQuorum;
+import io.millrace.recovery.DirectoryRule;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.health.DivergenceFindings;
@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

@@ -1,26 +1,26 @@
 package io.millrace.server;
 
+import io.millrace.log.LogDirectory;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.recovery.DirectoryEvidence;
-import io.millrace.recovery.DirectoryRule;
-import java.nio.file.Files;
-import io.millrace.metadata.record.HistoryPosition;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.millrace.log.LogDirectory;
-import java.util.function.LongPredicate;
-import java.util.Map;
-import io.millrace.server.history.MarkFile;
 import io.millrace.metadata.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
-import java.util.OptionalLong;
-import java.nio.file.Path;
-import io.millrace.server.history.PositionFile;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.protocol.Uuid;
+import io.millrace.recovery.DirectoryEvidence;
 import io.millrace.recovery.DirectoryEvidence.Position;
 import io.millrace.recovery.DirectoryEvidence.Run;
+import io.millrace.recovery.DirectoryRule;
+import io.millrace.server.history.MarkFile;
+import io.millrace.server.history.PositionFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The evidence in all log directories, for {@link DirectoryRule}. It is read once, before the start

@@ -198,7 +198,8 @@ class FailedDirectoryTest {
     assertWritesReach(4, properties, added.toString());
   }
 
-  private static void assertWritesReach(long end, Properties properties, String directories) throws Exception {
+  private static void assertWritesReach(long end, Properties properties, String directories)
+      throws Exception {
     properties.setProperty("log.dirs", directories);
     try (Node node = TestNodes.start(properties);
         Admin admin = admin(node)) {

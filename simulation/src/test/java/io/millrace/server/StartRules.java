@@ -7,7 +7,6 @@ import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
-import io.millrace.server.history.PositionFile;
 import io.millrace.server.purge.PurgeRule;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,27 +1,30 @@
 package io.millrace.simulation;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.millrace.protocol.ErrorCode;
-import java.util.List;
-import java.util.Map;
-import io.millrace.protocol.record.MemoryRecords;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.millrace.metadata.image.PartitionImage;
-import io.millrace.log.PartitionLog;
-import io.millrace.replication.ProduceResult;
-import io.millrace.protocol.record.RecordBatchBuilder;
-import io.millrace.replication.ReplicatedPartition;
-import io.millrace.testing.Seeds;
-import io.millrace.log.segment.SegmentFiles;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An operator removes the oldest segments of partition 0 from some of its three replicas. */
+import io.millrace.log.PartitionLog;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.replication.ProduceResult;
+import io.millrace.replication.ReplicatedPartition;
+import io.millrace.testing.Seeds;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * An operator removes the oldest segments of partition 0 from some of its two or three replicas.
+ */
 class RemovedSegmentsSimulationTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int ALL = Integer.MAX_VALUE;
@@ -32,7 +35,11 @@ class RemovedSegmentsSimulationTest {
     run(
         story -> {
           story.nodes.forEach(story::stop);
-          long best = Math.min(story.remove(0, first), Math.min(story.remove(1, second), story.remove(2, third)));
+          int[] segments = {first, second, third};
+          long best = Long.MAX_VALUE;
+          for (int i = 0; i < story.nodes.size(); i++) {
+            best = Math.min(best, story.remove(story.nodes.get(i), segments[i]));
+          }
           story.nodes.forEach(SimulatedNode::start);
 
           story.awaitAllStartingAt(best);
@@ -43,12 +50,12 @@ class RemovedSegmentsSimulationTest {
   void replicaThatIsDown_keepsTheOldRecords_andStopsNoWrite() {
     run(
         story -> {
-          story.stop(story.nodes.get(2));
-          story.restartWithoutOldestSegment(0, 1);
+          story.stop(story.nodes.get(0));
+          story.restartOthersWithoutOldestSegment();
           story.cluster.time().runFor(60 * SECOND);
           story.write();
 
-          story.nodes.get(2).start();
+          story.nodes.get(0).start();
 
           story.awaitAllStartingAt(0);
         });
@@ -58,17 +65,17 @@ class RemovedSegmentsSimulationTest {
   void replicaWithoutItsDirectory_isRebuiltFromWhatIsLeft() {
     run(
         story -> {
-          story.stop(story.nodes.get(2));
-          story.remove(2, ALL);
-          long start = story.restartWithoutOldestSegment(0, 1);
-          story.nodes.get(2).start();
+          story.stop(story.nodes.get(0));
+          story.remove(story.nodes.get(0), ALL);
+          long start = story.restartOthersWithoutOldestSegment();
+          story.nodes.get(0).start();
 
           story.awaitAllStartingAt(start);
         });
   }
 
   private static void run(Consumer<Story> story) {
-    for (long seed : Seeds.oneIn(12)) {
+    for (long seed : Seeds.oneIn(6)) {
       try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {
         cluster.tell(new RareStates(), () -> story.accept(new Story(cluster)));
       }
@@ -81,7 +88,7 @@ class RemovedSegmentsSimulationTest {
 
     Story(SimulatedCluster cluster) {
       this.cluster = cluster;
-      cluster.startWithoutLoad(Map.of());
+      cluster.startWithoutLoad(Map.of("min.insync.replicas", "1"));
       cluster.time().runUntil("all in sync", cluster::allInSync, 60 * SECOND);
       cluster.time().runFor(SECOND);
       nodes = state().replicas().stream().map(cluster::node).toList();
@@ -93,7 +100,10 @@ class RemovedSegmentsSimulationTest {
 
     void write() {
       MemoryRecords batch =
-          new RecordBatchBuilder(1 << 20).append(cluster.time().wallMillis(), null, new byte[1000]).build().toHeap();
+          new RecordBatchBuilder(1 << 20)
+              .append(cluster.time().wallMillis(), null, new byte[1000])
+              .build()
+              .toHeap();
       CompletableFuture<ProduceResult> answer =
           Objects.requireNonNull(replica(state().leader())).append(batch, (short) -1, 5_000, -1);
       cluster.time().runUntil("answer", answer::isDone, 30 * SECOND);
@@ -105,25 +115,27 @@ class RemovedSegmentsSimulationTest {
       cluster.time().runUntil("stop", () -> !node.isRunning(), 60 * SECOND);
     }
 
-    long restartWithoutOldestSegment(int one, int other) {
-      stop(nodes.get(one));
-      stop(nodes.get(other));
-      long start = Math.min(remove(one, 1), remove(other, 1));
-      nodes.get(one).start();
-      nodes.get(other).start();
+    long restartOthersWithoutOldestSegment() {
+      List<SimulatedNode> others = nodes.subList(1, nodes.size());
+      others.forEach(this::stop);
+      long start = others.stream().mapToLong(node -> remove(node, 1)).min().orElseThrow();
+      others.forEach(SimulatedNode::start);
       return start;
     }
 
     /** Returns the first offset that the replica has left. */
-    long remove(int replica, int segments) {
-      Backup disk = nodes.get(replica).backUp("");
+    long remove(SimulatedNode node, int segments) {
+      Backup disk = node.backUp("");
       String log = SimulatedCluster.TOPIC + "-0/";
       Set<String> paths = disk.files().keySet();
-      List<String> names = paths.stream().filter(path -> path.matches(log + "\\d+\\.log")).sorted().toList();
+      List<String> names =
+          paths.stream().filter(path -> path.matches(log + "\\d+\\.log")).sorted().toList();
       names.stream().limit(segments).forEach(paths::remove);
       paths.removeIf(path -> segments == ALL && (path + "/").startsWith(log));
       disk.restore();
-      return segments == ALL ? -1 : SegmentFiles.offsetOf(names.get(segments).substring(log.length()), SegmentFiles.LOG);
+      return segments == ALL
+          ? -1
+          : SegmentFiles.offsetOf(names.get(segments).substring(log.length()), SegmentFiles.LOG);
     }
 
     void awaitAllStartingAt(long offset) {
@@ -139,7 +151,9 @@ class RemovedSegmentsSimulationTest {
 
     private boolean areAllIntact() {
       return cluster.allInSync()
-          && nodes.stream().map(node -> replica(node.id)).allMatch(replica -> replica != null && replica.log().damage() == null);
+          && nodes.stream()
+              .map(node -> replica(node.id))
+              .allMatch(replica -> replica != null && replica.log().damage() == null);
     }
 
     private PartitionImage state() {

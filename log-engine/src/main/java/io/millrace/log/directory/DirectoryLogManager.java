@@ -1,6 +1,5 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -17,6 +16,7 @@ import io.millrace.log.ScrubStats;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
@@ -294,7 +294,7 @@ public final class DirectoryLogManager implements LogManager {
       return existing;
     }
     if (unopened.get(id) instanceof Refused refused) {
- throw new LogStorageException(refused.reason());
+      throw new LogStorageException(refused.reason());
     }
     for (Served served : directories) {
       SetAsideDirectory aside = served.runtime().catalog().setAsideLogs().get(id);
@@ -341,8 +341,7 @@ public final class DirectoryLogManager implements LogManager {
     } catch (DamagedSegmentException e) {
       String reason = "log " + id + " cannot be recovered: " + e.getMessage();
       LogDamage damage = new LogDamage(e.offset(), reason);
-      unopened.put(
-          id, new Refused(runtime, reason, damage, aside.entry(id)));
+      unopened.put(id, new Refused(runtime, reason, damage, aside.entry(id)));
       throw new LogStorageException(reason, e);
     }
   }
@@ -401,13 +400,15 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized void forgetMissingLogs(Set<TopicPartitionId> replicas) {
     for (TopicPartitionId id : unopenedLogs()) {
-      if (!replicas.contains(id) && unopened.get(id) instanceof Refused log && log.runtime().catalog().isMissing(id)) {
-LOG.info(
+      if (!replicas.contains(id)
+          && unopened.get(id) instanceof Refused log
+          && log.runtime().catalog().isMissing(id)) {
+        LOG.info(
             "forgetting a missing log, because this broker no longer has the replica partition={}"
                 + " directory={}",
             id,
             log.runtime().root());
-log.runtime().forget(id);
+        log.runtime().forget(id);
         unopened.remove(id);
       }
     }
@@ -428,7 +429,7 @@ log.runtime().forget(id);
       return create(id, config);
     }
     if (unopened.get(id) instanceof Refused found && found.damage() != null) {
-PartitionLog log =
+      PartitionLog log =
           found.runtime().catalog().rebuild(id, config, found.damage(), found.known());
       unopened.remove(id);
       return log;
@@ -519,7 +520,8 @@ PartitionLog log =
   /** The files stay where they are, because they may belong to another topic with this name. */
   private void addPlaceholderIfUnnamed(TopicPartitionId id) {
     if (unreadable.contains(id.directoryName())
-        && directories.stream().allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null)) {
+        && directories.stream()
+            .allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null)) {
       directories.stream()
           .map(Served::runtime)
           .filter(runtime -> runtime.isOnline() && runtime.catalog().mayHaveUnnamedLog(id))

@@ -1,13 +1,10 @@
 package io.millrace.log.directory;
 
-import io.millrace.recovery.LastStop.Checkpoint;
-import io.millrace.recovery.LastStop;
-import java.util.Objects;
-import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.partition.LogCreation;
 import io.millrace.log.partition.LogDamage;
@@ -20,13 +17,15 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
+import io.millrace.recovery.LastStop;
+import io.millrace.recovery.LastStop.Checkpoint;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +47,9 @@ final class DirectoryOpener {
   private static final String DELETED_PREFIX = "deleted.";
   private static final String DELETED_SUFFIX = "-delete";
 
-  /** Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log. */
+  /**
+   * Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log.
+   */
   private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
   private static final long UNREADABLE = -1;
@@ -135,7 +136,8 @@ final class DirectoryOpener {
     if (isMarked && lastStop == LastStop.CRASH) {
       LOG.warn(
           "checking the logs as after a crash, because {} path={}",
-          found == Checkpoint.INTACT ? CLEAN_FILE + " is older than the journal"
+          found == Checkpoint.INTACT
+              ? CLEAN_FILE + " is older than the journal"
               : OffsetsCheckpoint.FILE + " differs from its copy",
           storage.describe());
     }
@@ -227,9 +229,7 @@ final class DirectoryOpener {
    * right before a crash; then the directory is there under its other name. A superseded log
    * explains nothing, because it can be much older than the missing log.
    */
-  private void findMissing(
-      DirectoryRuntime runtime, List<String> names)
-      throws IOException {
+  private void findMissing(DirectoryRuntime runtime, List<String> names) throws IOException {
     for (OffsetsCheckpoint.Entry known : checkpoint.values()) {
       TopicPartitionId id = known.id();
 
@@ -300,7 +300,8 @@ final class DirectoryOpener {
     }
     FoundLog found;
     try {
-      found = FoundLog.read(storage, name, lastStop, known, journal.durableEnds().containsKey(name));
+      found =
+          FoundLog.read(storage, name, lastStop, known, journal.durableEnds().containsKey(name));
     } catch (IOException e) {
       cannotRead(runtime, name, e);
       return false;
@@ -348,19 +349,22 @@ final class DirectoryOpener {
     if (known != null && known.recoveryPoint() > 0) {
       refuse(runtime, known.id(), known, failure.toString(), UNREADABLE);
     } else {
-      LOG.warn("ignoring a directory that cannot be read path={}/{}", storage.describe(), name, failure);
+      LOG.warn(
+          "ignoring a directory that cannot be read path={}/{}", storage.describe(), name, failure);
       unreadable.add(name);
     }
   }
 
   private void refuseId(DirectoryRuntime runtime, String name, String problem, long damagedFrom) {
     OffsetsCheckpoint.Entry known = Objects.requireNonNull(checkpoint.get(name));
-    String why = PartitionMetadata.FILE + " " + problem + ". " + PartitionMetadata.remedy(known.id());
+    String why =
+        PartitionMetadata.FILE + " " + problem + ". " + PartitionMetadata.remedy(known.id());
     refuse(runtime, known.id(), known, why, damagedFrom);
   }
 
   /** Recovers a log whose topic is known, and returns whether the log is in service. */
-  private boolean recover(DirectoryRuntime runtime, String name, TopicPartitionId id) throws IOException {
+  private boolean recover(DirectoryRuntime runtime, String name, TopicPartitionId id)
+      throws IOException {
     OffsetsCheckpoint.Entry known = checkpoint.get(name);
     IOException notRestored = journal.failures().get(name);
     boolean clean = lastStop == LastStop.CLEAN;

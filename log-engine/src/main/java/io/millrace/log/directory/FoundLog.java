@@ -1,20 +1,20 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.storage.AtomicFile;
-import java.util.EnumSet;
-import java.io.IOException;
-import io.millrace.recovery.LogEvidence.IdFile;
-import io.millrace.recovery.LastStop;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogDamage;
-import io.millrace.recovery.LogEvidence;
 import io.millrace.log.partition.LogRecovery;
-import io.millrace.log.storage.LogStorage;
-import org.jspecify.annotations.Nullable;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
-import java.util.Set;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.LogStorage;
+import io.millrace.recovery.LastStop;
+import io.millrace.recovery.LogEvidence;
+import io.millrace.recovery.LogEvidence.IdFile;
 import io.millrace.recovery.LogEvidence.Sign;
-import io.millrace.log.TopicPartitionId;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a start has read from a directory that is named like a partition.
@@ -75,6 +75,8 @@ record FoundLog(@Nullable TopicPartitionId id, Occupant occupant, LogEvidence ev
     if (known == null) {
       return LogEvidence.Entry.NONE;
     }
-    return known.recoveryPoint() > 0 ? LogEvidence.Entry.FLUSHED : LogEvidence.Entry.NOTHING_FLUSHED;
+    return known.recoveryPoint() > 0
+        ? LogEvidence.Entry.FLUSHED
+        : LogEvidence.Entry.NOTHING_FLUSHED;
   }
 }

@@ -152,7 +152,9 @@ final class LogCatalog {
     }
   }
 
-  /** Whether only a placeholder was set aside, and a repair by hand can still bring back the log. */
+  /**
+   * Whether only a placeholder was set aside, and a repair by hand can still bring back the log.
+   */
   boolean awaitsRepair(TopicPartitionId id) {
     try {
       return mayHaveUnnamedLog(id) && setAsideLogs.hasPlaceholder(id);
@@ -598,8 +600,8 @@ final class LogCatalog {
   }
 
   /**
-   * As {@link #setAside}, for a log that could not be opened. With its checkpoint entry, the damage is
-   * found again if the log is reopened.
+   * As {@link #setAside}, for a log that could not be opened. With its checkpoint entry, the damage
+   * is found again if the log is reopened.
    */
   void setAsideUnopened(OffsetsCheckpoint.Entry known, Reason reason) {
     String name = known.id().directoryName();

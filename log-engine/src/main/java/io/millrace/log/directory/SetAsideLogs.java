@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager; any thread reads. */
+/**
+ * The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager; any thread
+ * reads.
+ */
 final class SetAsideLogs {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
   private static final CompletableFuture<Void> CLOSED = CompletableFuture.completedFuture(null);
@@ -199,7 +202,8 @@ final class SetAsideLogs {
   private Uuid unusedId(TopicPartitionId id) {
     for (int attempt = 0; ; attempt++) {
       Uuid next =
-          SetAsideDirectory.derivedId(storage.describe() + id.topicId() + " " + openedMs + " " + attempt);
+          SetAsideDirectory.derivedId(
+              storage.describe() + id.topicId() + " " + openedMs + " " + attempt);
       if (!retiredIds.contains(next)
           && !entries.containsKey(new SetAsideDirectory.Key(next, id.partition()))) {
         return next;
@@ -237,8 +241,7 @@ final class SetAsideLogs {
     }
     SetAsideNote note = entry.log.note();
     try {
-      add(
-          entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
+      add(entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
       remove(entry.log);
     } catch (IOException e) {
       disk.failed(e);

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code set-aside} in the directory of a {@link SetAsideDirectory}. It has what the name of the
- * directory has no room for, in one line with a checksum.
+ * The file {@code set-aside} in the directory of a {@link SetAsideDirectory}. It has what the name
+ * of the directory has no room for, in one line with a checksum.
  *
  * @param listedAs the topic id under which the log can be undeleted or purged
  * @param known the log's checkpoint entry, with its real topic

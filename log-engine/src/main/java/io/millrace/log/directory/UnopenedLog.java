@@ -1,8 +1,8 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.partition.LogDamage;
-import org.jspecify.annotations.Nullable;
 import io.millrace.log.partition.OffsetsCheckpoint;
+import org.jspecify.annotations.Nullable;
 
 /** Why a replica that should have a log here has no open log. */
 sealed interface UnopenedLog {

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * incomplete write at the end removed.
  *
  * <p>A log whose end is missing is not opened ({@link DamagedSegmentException}), because it would
- * assign the same offsets again. Lost oldest segments become empty files. Any other damage is noted in {@link RecoveredLog#damage}.
+ * assign the same offsets again. Lost oldest segments become empty files. Any other damage is noted
+ * in {@link RecoveredLog#damage}.
  *
  * <p>Confined to the thread that opens the logs.
  */
@@ -241,7 +242,7 @@ public final class LogRecovery {
     if (firstStoredOffset(segments) > logStart) {
       LOG.warn(
           "the oldest segments are missing. They are copied from another replica, or else the log will"
- + " start after them; see docs/reference/files.md path={}/{} from={} to={}",
+              + " start after them; see docs/reference/files.md path={}/{} from={} to={}",
           storage.describe(),
           directory,
           logStart,
@@ -389,7 +390,8 @@ public final class LogRecovery {
     } catch (DamagedSegmentException e) {
       boolean isLostStart =
           SegmentLoader.isEmpty(storage, directory, base)
-              && segments.stream().noneMatch(one -> one.baseOffset() < base && one.endPosition() > 0);
+              && segments.stream()
+                  .noneMatch(one -> one.baseOffset() < base && one.endPosition() > 0);
       if (!isLostStart) {
         note(e);
       }

@@ -82,7 +82,8 @@ final class LogRepair {
   }
 
   private boolean holds(long offset) {
-    return offset < state.offsets.logEndAcquire() && offset >= Math.max(state.offsets.logStartAcquire(), state.firstStoredOffset);
+    return offset < state.offsets.logEndAcquire()
+        && offset >= Math.max(state.offsets.logStartAcquire(), state.firstStoredOffset);
   }
 
   void damageFound(LogDamage damage) {

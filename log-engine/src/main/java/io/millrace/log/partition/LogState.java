@@ -199,7 +199,15 @@ public final class LogState {
     if (stored <= start) {
       return other;
     }
-    String what = path() + " lacks the offsets from " + start + " to " + stored;
+    String file = SegmentFiles.name(segments.first().baseOffset(), SegmentFiles.LOG);
+    String what =
+        path()
+            + "/"
+            + file
+            + " is missing or empty, so the log lacks the offsets from "
+            + start
+            + " to "
+            + stored;
     return new LogDamage(start, other == null ? what : what + ", and " + other.what());
   }
 

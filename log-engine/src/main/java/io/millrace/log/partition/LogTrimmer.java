@@ -464,7 +464,8 @@ final class LogTrimmer {
   }
 
   private String pathOf(Segment segment) {
-    return AtomicFile.join(state.directory(), SegmentFiles.name(segment.baseOffset(), SegmentFiles.LOG));
+    return AtomicFile.join(
+        state.directory(), SegmentFiles.name(segment.baseOffset(), SegmentFiles.LOG));
   }
 
   /**

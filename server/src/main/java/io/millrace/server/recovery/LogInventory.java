@@ -34,7 +34,8 @@ public final class LogInventory {
    * @param isFirstStart since the recovery. Only then are timestamps and samples needed, which cost
    *     some reads for each log
    */
-  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> aside, boolean isFirstStart) {
+  public LogInventory(
+      LogManager logs, Map<TopicPartitionId, EpochEnd> aside, boolean isFirstStart) {
     this.isFirstStart = isFirstStart;
     for (SetAsideLog log : logs.setAsideLogs()) {
       // A superseded log has the name of a topic, but no claim to it.

@@ -31,7 +31,8 @@ public final class KeptTopics {
 
   /** Every broker must be asked. */
   public void ask(LogManager logs, PartitionRegistry registry, MetadataImage image) {
-    answers.put(registry.nodeId(), new SetAsideLogsHandler(logs, registry, () -> image).read(topicId));
+    answers.put(
+        registry.nodeId(), new SetAsideLogsHandler(logs, registry, () -> image).read(topicId));
   }
 
   public List<KeptTopic> list(MetadataImage image) {
