@@ -29,6 +29,12 @@ final class SegmentCheckpointer {
   private static final int MAX_ROUND_HEAP_BYTES = 2 << 20;
   private static final int MAX_WAITING_HEAP_BYTES = 1 << 20;
 
+  /**
+   * A busy journal flushes all its logs between any two tasks of the flush loop. With one file in a
+   * task, a round would then last for minutes.
+   */
+  private static final int FILES_PER_TASK = 32;
+
   private record Backlog(SegmentedLog log, long bytes) {}
 
   private final LogStorage storage;
@@ -102,14 +108,18 @@ final class SegmentCheckpointer {
     }
   }
 
-  /** Each file is a task of its own, so that other work on the flush loop can go between. */
+  /** Writes some of the files, and lets other work on the flush loop go before the rest. */
   private void writeNext(Queue<LogCheckpoints.Pending> left) {
-    LogCheckpoints.Pending next = left.poll();
-    if (next == null) {
-      writing = false;
-    } else {
-      disk.run(() -> writeNext(left));
-      next.write();
+    try {
+      for (int i = 0; i < FILES_PER_TASK && !left.isEmpty(); i++) {
+        left.remove().write();
+      }
+    } finally {
+      if (left.isEmpty()) {
+        writing = false;
+      } else {
+        disk.run(() -> writeNext(left));
+      }
     }
   }
 }
