@@ -111,8 +111,8 @@ final class HealthService implements NodeService {
   private void checkClock(Consumer<Finding> out) {
     String doubt = context.checkedClock().doubt();
     if (doubt != null) {
-      out.accept(
-          Check.CLOCK.found(
+      Check check = context.checkedClock().looksLikeDowntime() ? Check.CLOCK_GAP : Check.CLOCK;
+out.accept(check.found(
               Subject.ofNode(context.nodeId()),
               "For now, broker " + context.nodeId() + " holds expiry, because " + doubt));
     }

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.server.peer.PeerTime;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
@@ -302,14 +303,12 @@ final class BrokerRun {
     }
   }
 
-  private CompletableFuture<Long> askForTime(int broker) {
+  private CompletableFuture<PeerTime> askForTime(int broker) {
     Machine other = machines.get(broker - 1);
     SimulatedNetwork.Connection connection = cluster.network().connect(node.id, broker);
     return connection
-        .<Long>send(
-            () ->
-                other.node.isRunning() && other.run().registered
-                    ? CompletableFuture.completedFuture(other.run().clock.attestedMillis())
+        .<PeerTime>send(() -> other.node.isRunning() && other.run().registered
+                    ? CompletableFuture.completedFuture(new PeerTime(other.run().clock.attestedMillis(), other.run().clock.wallMillis()))
                     : CompletableFuture.failedFuture(new IOException("connection refused")))
         .whenComplete((time, failure) -> connection.reset("closed"));
   }

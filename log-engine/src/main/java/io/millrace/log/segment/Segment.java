@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import java.util.concurrent.TimeUnit;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.segment.SparseIndex.Entry;
@@ -102,6 +103,8 @@ public final class Segment {
   private long stagedMaxTimestamp = -1;
   private long lastIndexed;
   private volatile long firstAppendMs = -1; // also read for the lag of uploads
+private long idleAtPosition = -1;
+private long idleSinceNanos;
   private boolean hasIndexFiles; // from the last clean stop, while the segment is active
 
   private Segment(LogStorage storage, String directory, long baseOffset) {
@@ -598,6 +601,13 @@ public final class Segment {
   public long firstAppendMs() {
     return firstAppendMs;
   }
+
+/** How long ago the first call found the segment at its present size. Every record is at least that old. */
+@Internal
+public long observedIdleMs(long nowNanos) {
+ if (idleAtPosition != endPosition()) { idleAtPosition = endPosition(); idleSinceNanos = nowNanos; }
+ return TimeUnit.NANOSECONDS.toMillis(nowNanos - idleSinceNanos);
+}
 
   /** Corrects a time in the future, with which the segment would not roll when it is due. */
   public void limitFirstAppendTo(long nowMs) {

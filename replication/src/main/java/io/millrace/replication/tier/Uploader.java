@@ -305,7 +305,8 @@ final class Uploader {
                 manifest.withCutOff(partial),
                 !partial.isEmpty(),
                 newStart,
-                rules.due(newStart, lastStable, ignoresLag));
+                // An early upload loses nothing, so a clock in doubt does not delay uploads.
+rules.at(tier.clock.wallMillis()).due(newStart, lastStable, ignoresLag));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

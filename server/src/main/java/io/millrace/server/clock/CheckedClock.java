@@ -1,5 +1,7 @@
 package io.millrace.server.clock;
 
+import java.time.Duration;
+import io.millrace.server.peer.PeerTime;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import java.util.Collection;
@@ -34,16 +36,27 @@ public final class CheckedClock implements Clock {
   /** Small steps are believed at a tenth of the pace of time, so that many of them make a jump. */
   private static final int DRIFT_DIVISOR = 10;
 
-  private static final long UNKNOWN = Long.MIN_VALUE;
+  /** The longest gap that the nights and holidays of a sleeping machine explain. */
+private static final long LONGEST_SLEEP_MS = Duration.ofDays(28).toMillis();
+
+private static final long LONGEST_DOWNTIME_MS = Duration.ofDays(360).toMillis();
+
+private static final long UNKNOWN = Long.MIN_VALUE;
 
   /**
    * What a node remembers for its next start.
    *
    * @param confirmedMs null if neither another broker nor an operator has confirmed a time
-   */
-  record Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs) {}
+ * @param pending null unless the wall clock is ahead of the trusted time
+ */
+record Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs, @Nullable PendingGap pending) {
+ Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs) { this(trustedMs, jumped, confirmedMs, null); }
+}
 
-  private record Reading(long offset, long takenAtCheck) {}
+/** The wall clock has been at least {@code gapMs} ahead of the trusted time while the node ran for {@code heldMs}. */
+record PendingGap(long gapMs, long heldMs) {}
+
+  private record Reading(long offset, long wallOffset, long takenAtCheck) {}
 
   private final Clock source;
   private volatile long earliestOffset = UNKNOWN;
@@ -61,6 +74,7 @@ public final class CheckedClock implements Clock {
   private long checkedAt;
   private long checks;
   private boolean jumped;
+private @Nullable PendingGap pending;
 
   /** Whether the trusted time is from before the start, and so lacks the downtime. */
   private boolean recalled;
@@ -83,9 +97,8 @@ public final class CheckedClock implements Clock {
 
   @Override
   public long earliestMillis() {
-    // A broker that joins counts at once, because retention can run before the next check.
-    long offset = alone.getAsBoolean() ? earliestOffset : Math.min(earliestOffset, confirmedOffset);
-    if (offset == UNKNOWN) {
+    long offset = expiryOffset();
+if (offset == UNKNOWN) {
       return 0;
     }
     long wall = wallMillis();
@@ -93,7 +106,12 @@ public final class CheckedClock implements Clock {
     return wall - bound > TOLERANCE_MS ? bound : wall;
   }
 
-  @Override
+  private long expiryOffset() {
+    // A broker that joins counts at once, because retention can run before the next check.
+    return alone.getAsBoolean() ? earliestOffset : Math.min(earliestOffset, confirmedOffset);
+}
+
+@Override
   public long latestMillis() {
     return wallOrLater(latestOffset);
   }
@@ -115,6 +133,18 @@ public final class CheckedClock implements Clock {
   }
 
   /**
+ * Whether a sleep or a downtime explains the doubt: the clock is ahead by a plausible time, and so are the
+ * clocks of the other brokers.
+ */
+@Internal
+public synchronized boolean looksLikeDowntime() {
+ long expiryOffset = expiryOffset();
+ if (expiryOffset == UNKNOWN || !wallClocksAgree()) { return false; }
+ long gap = wallOffset - expiryOffset;
+ return gap > TOLERANCE_MS && gap <= (jumped ? LONGEST_SLEEP_MS : LONGEST_DOWNTIME_MS);
+}
+
+/**
    * The time for other brokers to compare with, or -1. It leaves out a jump, because a wrong time
    * server moves all clocks alike.
    */
@@ -136,6 +166,7 @@ public final class CheckedClock implements Clock {
   synchronized void recall(Memory memory) {
     trustedOffset = memory.trustedMs - monotonicMillis();
     recalled = true;
+pending = memory.pending;
     jumped = memory.jumped || trustedOffset - wallOffset > TOLERANCE_MS;
     confirmedOffset = memory.confirmedMs == null ? UNKNOWN : memory.confirmedMs - monotonicMillis();
     earliestOffset = latestOffset = graceOffset = trustedOffset;
@@ -143,21 +174,21 @@ public final class CheckedClock implements Clock {
 
   /** Null while other brokers contradict the trusted time. */
   synchronized @Nullable Memory memory() {
-    if (!recalled && support(trustedOffset) < 0) {
+    if (!recalled && support(trustedOffset) < 0 && !(pending != null && wallClocksAgree())) {
       return null;
     }
     long now = monotonicMillis();
     return new Memory(
-        now + trustedOffset, jumped, confirmedOffset == UNKNOWN ? null : now + confirmedOffset);
+        now + trustedOffset, jumped, confirmedOffset == UNKNOWN ? null : now + confirmedOffset, pending);
   }
 
-  /** Notes the {@link #attestedMillis} that a broker has just answered. */
-  synchronized void heard(int broker, long attestedMs, long askedNanos) {
+  /** Notes the time that a broker has just answered. */
+  synchronized void heard(int broker, PeerTime time, long askedNanos) {
     long now = monotonicMillis();
-    if (attestedMs < 0) {
+    if (time.attestedMs() < 0) {
       peers.remove(broker);
     } else if (now - askedNanos / 1_000_000 < TOLERANCE_MS / 4) {
-      peers.put(broker, new Reading(attestedMs - now, checks));
+      peers.put(broker, new Reading(time.attestedMs() - now, time.wallMs() - now, checks));
     }
   }
 
@@ -187,12 +218,12 @@ public final class CheckedClock implements Clock {
   /**
    * Judges the wall clock.
    *
-   * @param holdMs after this time without another jump, it is trusted. That confirms nothing.
+   * @param holdMs a jump is trusted when it has lasted for this time. That confirms nothing.
    */
   synchronized void check(long holdMs, boolean isAlone) {
     long now = monotonicMillis();
-    followWallClock(now);
-    if (isAlone && peers.isEmpty()) {
+    long elapsedMs = now - checkedAt;
+followWallClock(now); if (isAlone && peers.isEmpty()) {
       dropConfirmation(now);
     }
     checks++;
@@ -205,13 +236,32 @@ public final class CheckedClock implements Clock {
       jumped = false;
       recalled = false;
     }
-    publish(support, isAlone);
-  }
+    holdGap(elapsedMs, holdMs);
+publish(support, isAlone); }
+
+/**
+ * Trusts the part of a gap that has lasted for a whole hold. Later jumps and restarts do not begin that hold again,
+ * or a laptop that sleeps every night would fall behind for ever.
+ */
+private void holdGap(long elapsedMs, long holdMs) {
+ long gap = wallOffset - trustedOffset;
+ if (gap <= 0) { pending = null; }
+ else if (pending == null) { pending = new PendingGap(gap, 0); }
+ else {
+   pending = new PendingGap(Math.min(gap, pending.gapMs), pending.heldMs + elapsedMs);
+   if (pending.heldMs >= holdMs) {
+     trustedOffset += pending.gapMs;
+     recalled &= !jumped; // the broker has a time to attest again
+     pending = null;
+   }
+ }
+}
 
   /** Removing the brokers that contradict a clock does not make it right, so a hold follows. */
   private void dropConfirmation(long now) {
     if (isFarAheadOfConfirmed(trustedOffset)) {
       earliestOffset = trustedOffset = confirmedOffset;
+pending = null;
       steadySince = now;
       jumped = true;
     }
@@ -226,6 +276,8 @@ public final class CheckedClock implements Clock {
     long step = measureOffset() - wallOffset;
     if (Math.abs(step) > TOLERANCE_MS) {
       wallOffset += step;
+// The other brokers may have slept on the same machine. Their next answers tell.
+peers.replaceAll((broker, old) -> new Reading(old.offset, wallOffset, old.takenAtCheck));
       steadySince = now;
       jumped = true;
     } else {
@@ -240,7 +292,11 @@ public final class CheckedClock implements Clock {
     return peers.values().stream().mapToInt(reading -> agrees(reading, offset) ? 1 : -1).sum();
   }
 
-  private static boolean agrees(Reading reading, long offset) {
+  private boolean wallClocksAgree() {
+ return peers.values().stream().allMatch(reading -> Math.abs(reading.wallOffset - wallOffset) <= TOLERANCE_MS);
+}
+
+private static boolean agrees(Reading reading, long offset) {
     return Math.abs(reading.offset - offset) <= TOLERANCE_MS;
   }
 
@@ -265,16 +321,19 @@ public final class CheckedClock implements Clock {
     graceOffset = Math.max(trustedOffset, median);
     // A single broker that is years ahead must not decide the timestamps of this one.
     latestOffset = others.length > 1 ? graceOffset : trustedOffset;
-    doubt =
-        "its clock is "
-            + length(wallOffset - median)
-            + (wallOffset > median ? " ahead of" : " behind")
-            + " the other brokers";
-  }
+    doubt = describeContradicted(median);
+}
 
-  private @Nullable String describeUncontradicted(boolean isAlone) {
+private String describeContradicted(long othersOffset) {
+ if (wallClocksAgree()) {
+  return trustedOffset != wallOffset ? describeGap() : "the other brokers have the same time, but their clocks have jumped";
+ }
+ return "its clock is " + length(wallOffset - othersOffset) + (wallOffset > othersOffset ? " ahead of" : " behind") + " the other brokers";
+}
+
+private @Nullable String describeUncontradicted(boolean isAlone) {
     if (!isAlone && confirmedOffset == UNKNOWN) {
-      return "no other broker has confirmed its clock, so nothing expires by time until one does";
+      return "no other broker has confirmed its clock";
     }
     if (trustedOffset != wallOffset) {
       return describeGap();

@@ -1,5 +1,7 @@
 package io.millrace.server.clock;
 
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The last trusted time, in each data directory. A start compares the clock with it. Blocking.
  *
- * <p>The lines are the trusted time, the confirmed time and a checksum. Release 1.1.0 writes only
+ * <p>The lines are the trusted time, the confirmed time, the pending gap during a hold, and a checksum. Release 1.1.0 writes only
  * the first, and reads only the 100 bytes to which that line is padded here.
  */
 record ClockFile(List<Path> directories) {
@@ -27,9 +29,10 @@ record ClockFile(List<Path> directories) {
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
   private static final String JUMPED = " jumped";
   private static final String CONFIRMED = "confirmed ";
-  private static final String NEVER = "never";
+  private static final String PENDING = "pending ";
+private static final String NEVER = "never";
   private static final int FIRST_LINE_BYTES = 100;
-  private static final int MAX_BYTES = 200;
+  private static final int MAX_BYTES = 300;
 
   /** The latest time in any directory. Files that cannot be read are ignored. */
   Optional<CheckedClock.Memory> read() {
@@ -58,14 +61,19 @@ record ClockFile(List<Path> directories) {
         new CheckedClock.Memory(
             Instant.parse(first.replace(JUMPED, "")).toEpochMilli(),
             first.endsWith(JUMPED),
-            confirmed.equals(NEVER) ? null : Instant.parse(confirmed).toEpochMilli());
+            confirmed.equals(NEVER) ? null : Instant.parse(confirmed).toEpochMilli(), lines.length > 3 ? parsePending(lines[2]) : null);
     if (lines.length > 1 && !text.equals(format(memory))) {
       throw new IOException("the checksum is wrong");
     }
     return memory;
   }
 
-  private static String format(CheckedClock.Memory memory) {
+  private static CheckedClock.@Nullable PendingGap parsePending(String line) {
+String[] parts = line.replace(PENDING, "").split(" for ", -1);
+return parts.length != 2 ? null : new CheckedClock.PendingGap(Duration.parse(parts[0]).toMillis(), Duration.parse(parts[1]).toMillis());
+}
+
+private static String format(CheckedClock.Memory memory) {
     String first = Instant.ofEpochMilli(memory.trustedMs()) + (memory.jumped() ? JUMPED : "");
     Long confirmedMs = memory.confirmedMs();
     String text =
@@ -75,7 +83,9 @@ record ClockFile(List<Path> directories) {
             + CONFIRMED
             + (confirmedMs == null ? NEVER : Instant.ofEpochMilli(confirmedMs).toString())
             + "\n";
-    CRC32C checksum = new CRC32C();
+    CheckedClock.PendingGap pending = memory.pending();
+if (pending != null) { text += PENDING + Duration.ofMillis(pending.gapMs()) + " for " + Duration.ofMillis(pending.heldMs()) + "\n"; }
+CRC32C checksum = new CRC32C();
     checksum.update(text.getBytes(StandardCharsets.UTF_8));
     return text + "crc32c " + Long.toHexString(checksum.getValue()) + "\n";
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.clock;
 
+import io.millrace.server.peer.PeerTime;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -43,7 +44,7 @@ public final class ClockWatch {
   private final CheckedClock clock;
   private final int nodeId;
   private final Supplier<ClusterImage> cluster;
-  private final IntFunction<CompletableFuture<Long>> askForTime;
+  private final IntFunction<CompletableFuture<PeerTime>> askForTime;
   private final ClockFile file;
   private final LongSupplier holdMs;
   private final EventLoop loop;
@@ -84,20 +85,20 @@ public final class ClockWatch {
         clock,
         brokers.nodeId(),
         () -> brokers.image().get().cluster(),
-        peers::ask,
+        peers::read,
         directories,
         holdMs,
         loop);
     this.retainConnections = peers::retain;
   }
 
-  /** The same with any way to ask another broker for its {@link CheckedClock#attestedMillis}. */
+  /** The same with any way to ask another broker for its time. */
   @Internal
   public ClockWatch(
       CheckedClock clock,
       int nodeId,
       Supplier<ClusterImage> cluster,
-      IntFunction<CompletableFuture<Long>> askForTime,
+      IntFunction<CompletableFuture<PeerTime>> askForTime,
       List<Path> directories,
       LongSupplier holdMs,
       EventLoop loop) {
@@ -182,12 +183,12 @@ public final class ClockWatch {
     askForTime
         .apply(broker)
         .whenCompleteAsync(
-            (attestedMs, failure) -> {
+            (time, failure) -> {
               asking.remove(broker);
               if (failure == null) {
                 answered = true;
                 outdated.remove(broker);
-                clock.heard(broker, attestedMs, askedNanos);
+                clock.heard(broker, time, askedNanos);
               } else if (failure.getCause() instanceof ConnectionException refusal
                   && refusal.kind() == ConnectionException.Kind.UNSUPPORTED_VERSION) {
                 answered = true;

@@ -1,5 +1,6 @@
 package io.millrace.server.clock;
 
+import io.millrace.server.peer.PeerTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
@@ -49,10 +50,12 @@ class CheckedClockTest {
 
   private void hear(int broker, int errorDays) {
     alone = false;
-    clock.heard(broker, truth.wallMillis() + errorDays * DAY, clock.monotonicNanos());
+    heard(broker, truth.wallMillis() + errorDays * DAY, clock.monotonicNanos());
   }
 
-  private void restart(long downtimeMs) {
+  private void heard(int broker, long timeMs, long askedNanos) { clock.heard(broker, new PeerTime(timeMs, timeMs), askedNanos); }
+
+private void restart(long downtimeMs) {
     CheckedClock.Memory memory = Objects.requireNonNull(clock.memory());
     truth.advanceMillis(downtimeMs);
     clock = newClock();
@@ -96,6 +99,22 @@ class CheckedClockTest {
   }
 
   @Test
+void jumpOfOneBroker_orOfMonths_orBack_isNoDowntime() {
+ for (int days : new int[] {60, -1}) { setErrorDays(days); assertHolds("jumped"); assertThat(clock.looksLikeDowntime()).isFalse(); }
+ setErrorDays(1); pass(0); hear(2, 0);
+ assertHolds("ahead of the other brokers");
+ assertThat(clock.looksLikeDowntime()).isFalse();
+}
+
+@Test
+void laterJump_getsAWholeHoldOfItsOwn() {
+ setErrorDays(1); pass(0); pass(DAY - 1);
+ setErrorDays(300); pass(1);
+ pass(DAY - 1);
+ assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis() + DAY);
+}
+
+@Test
   void manySmallSteps_areAJump() {
     for (int step = 1; step <= 100; step++) {
       machine.setError(Duration.ofSeconds(50L * step));
@@ -146,9 +165,7 @@ class CheckedClockTest {
 
   @Test
   void otherBrokers_stillCountAfterAPause_andTheirTimeRunsOnAfterADayOfSilence() {
-    hear(2, 0);
-    setErrorDays(30);
-    assertHolds("the other brokers");
+    setErrorDays(30); pass(0); hear(2, 0); assertHolds("the other brokers");
     pass(2 * DAY);
     assertHolds("the other brokers");
     for (long passed = 0; passed < DAY; passed += 1_000) {
@@ -182,7 +199,7 @@ class CheckedClockTest {
     for (int start = 0; start < 3; start++) {
       restart(1_000);
       assertThat(clock.earliestMillis()).isZero();
-      clock.heard(2, -1, clock.monotonicNanos());
+      heard(2, -1, clock.monotonicNanos());
       truth.advanceMillis(2 * DAY);
       clock.check(holdMs);
       assertThat(clock.earliestMillis()).isZero();
@@ -255,7 +272,7 @@ class CheckedClockTest {
   @Test
   void flippedOrShortFile_neverGivesAnotherTime(@TempDir Path directory) throws IOException {
     ClockFile file = new ClockFile(List.of(directory));
-    var memory = new CheckedClock.Memory(truth.wallMillis(), false, truth.wallMillis() - 1);
+    var memory = new CheckedClock.Memory(truth.wallMillis(), false, truth.wallMillis() - 1, new CheckedClock.PendingGap(DAY, 5));
     file.write(memory);
     assertThat(file.read()).contains(memory);
     Path path = directory.resolve(ClockFile.NAME);
@@ -349,20 +366,20 @@ class CheckedClockTest {
     pass(DAY);
     long askedNanos = clock.monotonicNanos();
     pass(CheckedClock.TOLERANCE_MS / 4 - 1);
-    clock.heard(2, truth.wallMillis(), askedNanos);
+    heard(2, truth.wallMillis(), askedNanos);
     pass(1);
-    clock.heard(3, truth.wallMillis(), askedNanos);
+    heard(3, truth.wallMillis(), askedNanos);
     assertThat(clock.hasHeard(2)).isTrue();
     assertThat(clock.hasHeard(3)).isFalse();
 
-    clock.heard(2, -1, clock.monotonicNanos());
+    heard(2, -1, clock.monotonicNanos());
     assertThat(clock.hasHeard(2)).isFalse();
   }
 
   @Test
   void brokerWithinTheTolerance_confirmsTheClock() {
     alone = false;
-    clock.heard(2, truth.wallMillis() + CheckedClock.TOLERANCE_MS, clock.monotonicNanos());
+    heard(2, truth.wallMillis() + CheckedClock.TOLERANCE_MS, clock.monotonicNanos());
 
     assertTrusts();
   }

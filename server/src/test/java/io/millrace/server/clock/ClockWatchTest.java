@@ -1,5 +1,6 @@
 package io.millrace.server.clock;
 
+import io.millrace.server.peer.PeerTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
@@ -46,13 +47,13 @@ class ClockWatchTest {
     }
   }
 
-  private CompletableFuture<Long> ask(int broker) {
+  private CompletableFuture<PeerTime> ask(int broker) {
     asked.add(broker);
     CompletableFuture<Long> sent =
         failure == null
             ? CompletableFuture.completedFuture(truth.wallMillis())
             : CompletableFuture.failedFuture(new ConnectionException(failure, "broker " + broker));
-    return sent.thenApply(time -> time);
+    return sent.thenApply(time -> new PeerTime(time, time));
   }
 
   private ClockWatch start() {

@@ -213,7 +213,7 @@ final class BadStates {
   }
 
   private static Runnable wrongClock(WatchedCluster cluster) {
-    cluster.clock.setError(Duration.ofHours(3));
+    cluster.clock.setError(Duration.ofHours(-3));
     return () -> cluster.clock.setError(Duration.ZERO);
   }
 
