@@ -35,20 +35,21 @@ class DoubtedClockTest {
   }
 
   @Test
-void recordsDatedByTheDoubtedClock_expireWhenTheirRetentionHasPassed() {
- LogFixture fixture = new LogFixture("message.timestamp.type", "LogAppendTime", "segment.bytes", "100");
- fixture.clock.setKnownError(21 * DAY);
- List.of("a", "b", "c").forEach(fixture::append);
- pass(fixture, 0);
- pass(fixture, 6 * DAY);
- fixture.append("d");
- assertThat(fixture.values()).containsExactly("a", "b", "c", "d");
+  void recordsDatedByTheDoubtedClock_expireWhenTheirRetentionHasPassed() {
+    LogFixture fixture =
+        new LogFixture("message.timestamp.type", "LogAppendTime", "segment.bytes", "100");
+    fixture.clock.setKnownError(21 * DAY);
+    List.of("a", "b", "c").forEach(fixture::append);
+    pass(fixture, 0);
+    pass(fixture, 6 * DAY);
+    fixture.append("d");
+    assertThat(fixture.values()).containsExactly("a", "b", "c", "d");
 
- pass(fixture, DAY);
- assertThat(fixture.values()).containsExactly("d");
-}
+    pass(fixture, DAY);
+    assertThat(fixture.values()).containsExactly("d");
+  }
 
-@ParameterizedTest
+  @ParameterizedTest
   @ValueSource(strings = {"retention.ms", "retention.bytes"})
   void follower_removesOnlyWhatItsLeaderHasRemoved(String limit) {
     LogFixture fixture = new LogFixture(limit, "1", "segment.bytes", "100");

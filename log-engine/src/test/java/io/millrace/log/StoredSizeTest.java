@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +64,31 @@ final class StoredSizeTest {
     assertThat(fixture.log.logEndOffset()).isEqualTo(batches + 3);
     assertThat(fixture.append(Batches.ofProducer(7, 0, batches - 1, 0, VALUE)))
         .isInstanceOf(AppendResult.Duplicate.class);
+  }
+
+  /** A busy journal can be emptied between any two tasks of the flush loop, which takes long. */
+  @Test
+  void checkpointsOfManyLogs_needFewTasksOfTheFlushLoop() throws IOException {
+    List<String> checkpoints = new ArrayList<>();
+    for (int partition = 10; partition < 50; partition++) {
+      var id = new TopicPartitionId(LogFixture.ID.topicId(), "orders", partition);
+      PartitionLog log = fixture.manager.getOrCreate(id, fixture.config);
+      log.appendAsLeader(Batches.of(START_MS, VALUE.repeat(170)), LogFixture.EPOCH);
+      log.appendAsLeader(Batches.of(START_MS, VALUE), LogFixture.EPOCH);
+      fixture.run();
+      log.setHighWatermark(2);
+      checkpoints.add(id.directoryName() + "/" + SegmentCheckpoint.FILE);
+    }
+    fixture.clock.advanceMillis(fixture.managerConfig.checkpointIntervalMs());
+    ManualLoop.runAll(fixture.appendLoop);
+
+    for (int task = 0; task < 10; task++) {
+      fixture.flushLoop.runOne();
+    }
+
+    for (String path : checkpoints) {
+      assertThat(fixture.disk.exists(path)).as(path).isTrue();
+    }
   }
 
   @Test

@@ -59,10 +59,13 @@ public enum Check {
       "Retention and expiry can be late on broker {node}.",
       "Correct the clock, or accept it if it is right.",
       "millrace cluster clocks"),
-  CLOCK_GAP(Severity.NOTICE, "clocks that are ahead after a sleep or a downtime",
-"Broker {node} keeps older data until clock.jump.hold.ms has passed, and then believes its clock.",
-"If the clock is right, do nothing. If the clock is wrong, correct it before the hold ends.", "millrace cluster clocks"),
-MEMORY_FULL(
+  CLOCK_GAP(
+      Severity.NOTICE,
+      "clocks that are ahead after a sleep or a downtime",
+      "Broker {node} keeps older data until clock.jump.hold.ms has passed, and then believes its clock.",
+      "If the clock is right, do nothing. If the clock is wrong, correct it before the hold ends.",
+      "millrace cluster clocks"),
+  MEMORY_FULL(
       Severity.CRITICAL,
       "full memory budgets",
       "Broker {node} refuses clients that need more of this memory, starting with its largest user.",

@@ -112,7 +112,8 @@ final class HealthService implements NodeService {
     String doubt = context.checkedClock().doubt();
     if (doubt != null) {
       Check check = context.checkedClock().looksLikeDowntime() ? Check.CLOCK_GAP : Check.CLOCK;
-out.accept(check.found(
+      out.accept(
+          check.found(
               Subject.ofNode(context.nodeId()),
               "For now, broker " + context.nodeId() + " holds expiry, because " + doubt));
     }

@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-import io.millrace.server.peer.PeerTime;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
@@ -30,6 +29,7 @@ import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.history.MarkFile;
 import io.millrace.server.history.MarkWriter;
 import io.millrace.server.history.PositionFile;
+import io.millrace.server.peer.PeerTime;
 import io.millrace.server.recovery.LogInventory;
 import io.millrace.simulation.Invariants.Place;
 import java.io.IOException;
@@ -307,8 +307,12 @@ final class BrokerRun {
     Machine other = machines.get(broker - 1);
     SimulatedNetwork.Connection connection = cluster.network().connect(node.id, broker);
     return connection
-        .<PeerTime>send(() -> other.node.isRunning() && other.run().registered
-                    ? CompletableFuture.completedFuture(new PeerTime(other.run().clock.attestedMillis(), other.run().clock.wallMillis()))
+        .<PeerTime>send(
+            () ->
+                other.node.isRunning() && other.run().registered
+                    ? CompletableFuture.completedFuture(
+                        new PeerTime(
+                            other.run().clock.attestedMillis(), other.run().clock.wallMillis()))
                     : CompletableFuture.failedFuture(new IOException("connection refused")))
         .whenComplete((time, failure) -> connection.reset("closed"));
   }

@@ -303,8 +303,8 @@ final class LogTrimmer {
     LogConfig config = state.config;
     Segment active = state.segments.active();
     active.limitFirstAppendTo(state.clock.wallMillis());
-long nowNanos = state.clock.monotonicNanos();
-state.segments.snapshot().forEach(segment -> segment.observedIdleMs(nowNanos));
+    long nowNanos = state.clock.monotonicNanos();
+    state.segments.snapshot().forEach(segment -> segment.observedIdleMs(nowNanos));
     if (active.endPosition() > 0
         && active.nextOffset() <= state.offsets.highWatermarkAcquire()
         && (isExpired(active, config, nowMs) || (followsLeader && mayGo(active, 0, nowMs)))) {
@@ -333,8 +333,9 @@ state.segments.snapshot().forEach(segment -> segment.observedIdleMs(nowNanos));
         newest = WriteTimes.notInFuture(newest, segment, nowMs);
       }
       // A clock in doubt cannot shorten a retention that has passed while the node was running.
-boolean keptLongEnough = segment.observedIdleMs(state.clock.monotonicNanos()) > retentionMs;
-return newest >= 0 && (keptLongEnough ? state.clock.wallMillis() : nowMs) - newest > retentionMs;
+      boolean keptLongEnough = segment.observedIdleMs(state.clock.monotonicNanos()) > retentionMs;
+      return newest >= 0
+          && (keptLongEnough ? state.clock.wallMillis() : nowMs) - newest > retentionMs;
     } catch (DamagedSegmentException e) {
       log.suspect(e.offset());
       return false;

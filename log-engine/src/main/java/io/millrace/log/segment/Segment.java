@@ -1,6 +1,5 @@
 package io.millrace.log.segment;
 
-import java.util.concurrent.TimeUnit;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.segment.SparseIndex.Entry;
@@ -21,6 +20,7 @@ import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,8 +103,8 @@ public final class Segment {
   private long stagedMaxTimestamp = -1;
   private long lastIndexed;
   private volatile long firstAppendMs = -1; // also read for the lag of uploads
-private long idleAtPosition = -1;
-private long idleSinceNanos;
+  private long idleAtPosition = -1;
+  private long idleSinceNanos;
   private boolean hasIndexFiles; // from the last clean stop, while the segment is active
 
   private Segment(LogStorage storage, String directory, long baseOffset) {
@@ -602,12 +602,18 @@ private long idleSinceNanos;
     return firstAppendMs;
   }
 
-/** How long ago the first call found the segment at its present size. Every record is at least that old. */
-@Internal
-public long observedIdleMs(long nowNanos) {
- if (idleAtPosition != endPosition()) { idleAtPosition = endPosition(); idleSinceNanos = nowNanos; }
- return TimeUnit.NANOSECONDS.toMillis(nowNanos - idleSinceNanos);
-}
+  /**
+   * How long ago the first call found the segment at its present size. Every record is at least
+   * that old.
+   */
+  @Internal
+  public long observedIdleMs(long nowNanos) {
+    if (idleAtPosition != endPosition()) {
+      idleAtPosition = endPosition();
+      idleSinceNanos = nowNanos;
+    }
+    return TimeUnit.NANOSECONDS.toMillis(nowNanos - idleSinceNanos);
+  }
 
   /** Corrects a time in the future, with which the segment would not roll when it is due. */
   public void limitFirstAppendTo(long nowMs) {

@@ -18,7 +18,9 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
   private static final int SEGMENTS_PER_MANIFEST = 16;
   private static final long BYTES_PER_MANIFEST = 256 << 20;
 
-TierRules at(long timeMs) { return new TierRules(config, local, settledEnd, timeMs); }
+  TierRules at(long timeMs) {
+    return new TierRules(config, local, settledEnd, timeMs);
+  }
 
   /**
    * The partition's start offset after retention. The remote size includes only committed uploads,

@@ -306,7 +306,7 @@ final class Uploader {
                 !partial.isEmpty(),
                 newStart,
                 // An early upload loses nothing, so a clock in doubt does not delay uploads.
-rules.at(tier.clock.wallMillis()).due(newStart, lastStable, ignoresLag));
+                rules.at(tier.clock.wallMillis()).due(newStart, lastStable, ignoresLag));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

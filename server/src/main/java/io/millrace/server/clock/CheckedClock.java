@@ -1,9 +1,9 @@
 package io.millrace.server.clock;
 
-import java.time.Duration;
-import io.millrace.server.peer.PeerTime;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
+import io.millrace.server.peer.PeerTime;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,24 +37,30 @@ public final class CheckedClock implements Clock {
   private static final int DRIFT_DIVISOR = 10;
 
   /** The longest gap that the nights and holidays of a sleeping machine explain. */
-private static final long LONGEST_SLEEP_MS = Duration.ofDays(28).toMillis();
+  private static final long LONGEST_SLEEP_MS = Duration.ofDays(28).toMillis();
 
-private static final long LONGEST_DOWNTIME_MS = Duration.ofDays(360).toMillis();
+  private static final long LONGEST_DOWNTIME_MS = Duration.ofDays(360).toMillis();
 
-private static final long UNKNOWN = Long.MIN_VALUE;
+  private static final long UNKNOWN = Long.MIN_VALUE;
 
   /**
    * What a node remembers for its next start.
    *
    * @param confirmedMs null if neither another broker nor an operator has confirmed a time
- * @param pending null unless the wall clock is ahead of the trusted time
- */
-record Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs, @Nullable PendingGap pending) {
- Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs) { this(trustedMs, jumped, confirmedMs, null); }
-}
+   * @param pending null unless the wall clock is ahead of the trusted time
+   */
+  record Memory(
+      long trustedMs, boolean jumped, @Nullable Long confirmedMs, @Nullable PendingGap pending) {
+    Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs) {
+      this(trustedMs, jumped, confirmedMs, null);
+    }
+  }
 
-/** The wall clock has been at least {@code gapMs} ahead of the trusted time while the node ran for {@code heldMs}. */
-record PendingGap(long gapMs, long heldMs) {}
+  /**
+   * The wall clock has been at least {@code gapMs} ahead of the trusted time while the node ran for
+   * {@code heldMs}.
+   */
+  record PendingGap(long gapMs, long heldMs) {}
 
   private record Reading(long offset, long wallOffset, long takenAtCheck) {}
 
@@ -74,7 +80,7 @@ record PendingGap(long gapMs, long heldMs) {}
   private long checkedAt;
   private long checks;
   private boolean jumped;
-private @Nullable PendingGap pending;
+  private @Nullable PendingGap pending;
 
   /** Whether the trusted time is from before the start, and so lacks the downtime. */
   private boolean recalled;
@@ -98,7 +104,7 @@ private @Nullable PendingGap pending;
   @Override
   public long earliestMillis() {
     long offset = expiryOffset();
-if (offset == UNKNOWN) {
+    if (offset == UNKNOWN) {
       return 0;
     }
     long wall = wallMillis();
@@ -109,9 +115,9 @@ if (offset == UNKNOWN) {
   private long expiryOffset() {
     // A broker that joins counts at once, because retention can run before the next check.
     return alone.getAsBoolean() ? earliestOffset : Math.min(earliestOffset, confirmedOffset);
-}
+  }
 
-@Override
+  @Override
   public long latestMillis() {
     return wallOrLater(latestOffset);
   }
@@ -133,18 +139,21 @@ if (offset == UNKNOWN) {
   }
 
   /**
- * Whether a sleep or a downtime explains the doubt: the clock is ahead by a plausible time, and so are the
- * clocks of the other brokers.
- */
-@Internal
-public synchronized boolean looksLikeDowntime() {
- long expiryOffset = expiryOffset();
- if (expiryOffset == UNKNOWN || !wallClocksAgree()) { return false; }
- long gap = wallOffset - expiryOffset;
- return gap > TOLERANCE_MS && gap <= (jumped ? LONGEST_SLEEP_MS : LONGEST_DOWNTIME_MS);
-}
+   * Whether a sleep or a downtime explains the doubt: the clock is ahead by a plausible time, and
+   * so are the clocks of the other brokers.
+   */
+  @Internal
+  public synchronized boolean looksLikeDowntime() {
+    long expiryOffset = expiryOffset();
+    boolean needsAnotherBroker = peers.isEmpty() && trustedOffset == wallOffset;
+    if (expiryOffset == UNKNOWN || needsAnotherBroker || !wallClocksAgree()) {
+      return false;
+    }
+    long gap = wallOffset - expiryOffset;
+    return gap > TOLERANCE_MS && gap <= (jumped ? LONGEST_SLEEP_MS : LONGEST_DOWNTIME_MS);
+  }
 
-/**
+  /**
    * The time for other brokers to compare with, or -1. It leaves out a jump, because a wrong time
    * server moves all clocks alike.
    */
@@ -166,7 +175,7 @@ public synchronized boolean looksLikeDowntime() {
   synchronized void recall(Memory memory) {
     trustedOffset = memory.trustedMs - monotonicMillis();
     recalled = true;
-pending = memory.pending;
+    pending = memory.pending;
     jumped = memory.jumped || trustedOffset - wallOffset > TOLERANCE_MS;
     confirmedOffset = memory.confirmedMs == null ? UNKNOWN : memory.confirmedMs - monotonicMillis();
     earliestOffset = latestOffset = graceOffset = trustedOffset;
@@ -179,7 +188,10 @@ pending = memory.pending;
     }
     long now = monotonicMillis();
     return new Memory(
-        now + trustedOffset, jumped, confirmedOffset == UNKNOWN ? null : now + confirmedOffset, pending);
+        now + trustedOffset,
+        jumped,
+        confirmedOffset == UNKNOWN ? null : now + confirmedOffset,
+        pending);
   }
 
   /** Notes the time that a broker has just answered. */
@@ -223,7 +235,8 @@ pending = memory.pending;
   synchronized void check(long holdMs, boolean isAlone) {
     long now = monotonicMillis();
     long elapsedMs = now - checkedAt;
-followWallClock(now); if (isAlone && peers.isEmpty()) {
+    followWallClock(now);
+    if (isAlone && peers.isEmpty()) {
       dropConfirmation(now);
     }
     checks++;
@@ -237,31 +250,34 @@ followWallClock(now); if (isAlone && peers.isEmpty()) {
       recalled = false;
     }
     holdGap(elapsedMs, holdMs);
-publish(support, isAlone); }
+    publish(support, isAlone);
+  }
 
-/**
- * Trusts the part of a gap that has lasted for a whole hold. Later jumps and restarts do not begin that hold again,
- * or a laptop that sleeps every night would fall behind for ever.
- */
-private void holdGap(long elapsedMs, long holdMs) {
- long gap = wallOffset - trustedOffset;
- if (gap <= 0) { pending = null; }
- else if (pending == null) { pending = new PendingGap(gap, 0); }
- else {
-   pending = new PendingGap(Math.min(gap, pending.gapMs), pending.heldMs + elapsedMs);
-   if (pending.heldMs >= holdMs) {
-     trustedOffset += pending.gapMs;
-     recalled &= !jumped; // the broker has a time to attest again
-     pending = null;
-   }
- }
-}
+  /**
+   * Trusts the part of a gap that has lasted for a whole hold. Later jumps and restarts do not
+   * begin that hold again, or a laptop that sleeps every night would fall behind for ever.
+   */
+  private void holdGap(long elapsedMs, long holdMs) {
+    long gap = wallOffset - trustedOffset;
+    if (gap <= 0) {
+      pending = null;
+    } else if (pending == null) {
+      pending = new PendingGap(gap, 0);
+    } else {
+      pending = new PendingGap(Math.min(gap, pending.gapMs), pending.heldMs + elapsedMs);
+      if (pending.heldMs >= holdMs) {
+        trustedOffset += pending.gapMs;
+        recalled &= !jumped; // the broker has a time to attest again
+        pending = null;
+      }
+    }
+  }
 
   /** Removing the brokers that contradict a clock does not make it right, so a hold follows. */
   private void dropConfirmation(long now) {
     if (isFarAheadOfConfirmed(trustedOffset)) {
       earliestOffset = trustedOffset = confirmedOffset;
-pending = null;
+      pending = null;
       steadySince = now;
       jumped = true;
     }
@@ -276,8 +292,8 @@ pending = null;
     long step = measureOffset() - wallOffset;
     if (Math.abs(step) > TOLERANCE_MS) {
       wallOffset += step;
-// The other brokers may have slept on the same machine. Their next answers tell.
-peers.replaceAll((broker, old) -> new Reading(old.offset, wallOffset, old.takenAtCheck));
+      // The other brokers may have slept on the same machine. Their next answers tell.
+      peers.replaceAll((broker, old) -> new Reading(old.offset, wallOffset, old.takenAtCheck));
       steadySince = now;
       jumped = true;
     } else {
@@ -293,10 +309,11 @@ peers.replaceAll((broker, old) -> new Reading(old.offset, wallOffset, old.takenA
   }
 
   private boolean wallClocksAgree() {
- return peers.values().stream().allMatch(reading -> Math.abs(reading.wallOffset - wallOffset) <= TOLERANCE_MS);
-}
+    return peers.values().stream()
+        .allMatch(reading -> Math.abs(reading.wallOffset - wallOffset) <= TOLERANCE_MS);
+  }
 
-private static boolean agrees(Reading reading, long offset) {
+  private static boolean agrees(Reading reading, long offset) {
     return Math.abs(reading.offset - offset) <= TOLERANCE_MS;
   }
 
@@ -322,16 +339,21 @@ private static boolean agrees(Reading reading, long offset) {
     // A single broker that is years ahead must not decide the timestamps of this one.
     latestOffset = others.length > 1 ? graceOffset : trustedOffset;
     doubt = describeContradicted(median);
-}
+  }
 
-private String describeContradicted(long othersOffset) {
- if (wallClocksAgree()) {
-  return trustedOffset != wallOffset ? describeGap() : "the other brokers have the same time, but their clocks have jumped";
- }
- return "its clock is " + length(wallOffset - othersOffset) + (wallOffset > othersOffset ? " ahead of" : " behind") + " the other brokers";
-}
+  private String describeContradicted(long othersOffset) {
+    if (wallClocksAgree()) {
+      return trustedOffset != wallOffset
+          ? describeGap()
+          : "the other brokers have the same time, but their clocks have jumped";
+    }
+    return "its clock is "
+        + length(wallOffset - othersOffset)
+        + (wallOffset > othersOffset ? " ahead of" : " behind")
+        + " the other brokers";
+  }
 
-private @Nullable String describeUncontradicted(boolean isAlone) {
+  private @Nullable String describeUncontradicted(boolean isAlone) {
     if (!isAlone && confirmedOffset == UNKNOWN) {
       return "no other broker has confirmed its clock";
     }

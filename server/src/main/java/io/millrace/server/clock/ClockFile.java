@@ -1,7 +1,5 @@
 package io.millrace.server.clock;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,19 +7,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The last trusted time, in each data directory. A start compares the clock with it. Blocking.
  *
- * <p>The lines are the trusted time, the confirmed time, the pending gap during a hold, and a checksum. Release 1.1.0 writes only
- * the first, and reads only the 100 bytes to which that line is padded here.
+ * <p>The lines are the trusted time, the confirmed time, the pending gap during a hold, and a
+ * checksum. Release 1.1.0 writes only the first, and reads only the 100 bytes to which that line is
+ * padded here. Release 1.2.0 reads 200 bytes and would reject a pending gap, so the padding is
+ * longer during a hold.
  */
 record ClockFile(List<Path> directories) {
   static final String NAME = "last-trusted-time";
@@ -30,9 +32,10 @@ record ClockFile(List<Path> directories) {
   private static final String JUMPED = " jumped";
   private static final String CONFIRMED = "confirmed ";
   private static final String PENDING = "pending ";
-private static final String NEVER = "never";
+  private static final String NEVER = "never";
   private static final int FIRST_LINE_BYTES = 100;
-  private static final int MAX_BYTES = 300;
+  private static final int FIRST_LINE_BYTES_IN_HOLD = 200;
+  private static final int MAX_BYTES = 400;
 
   /** The latest time in any directory. Files that cannot be read are ignored. */
   Optional<CheckedClock.Memory> read() {
@@ -61,7 +64,8 @@ private static final String NEVER = "never";
         new CheckedClock.Memory(
             Instant.parse(first.replace(JUMPED, "")).toEpochMilli(),
             first.endsWith(JUMPED),
-            confirmed.equals(NEVER) ? null : Instant.parse(confirmed).toEpochMilli(), lines.length > 3 ? parsePending(lines[2]) : null);
+            confirmed.equals(NEVER) ? null : Instant.parse(confirmed).toEpochMilli(),
+            lines.length > 3 ? parsePending(lines[2]) : null);
     if (lines.length > 1 && !text.equals(format(memory))) {
       throw new IOException("the checksum is wrong");
     }
@@ -69,23 +73,35 @@ private static final String NEVER = "never";
   }
 
   private static CheckedClock.@Nullable PendingGap parsePending(String line) {
-String[] parts = line.replace(PENDING, "").split(" for ", -1);
-return parts.length != 2 ? null : new CheckedClock.PendingGap(Duration.parse(parts[0]).toMillis(), Duration.parse(parts[1]).toMillis());
-}
+    String[] parts = line.replace(PENDING, "").split(" for ", -1);
+    return parts.length != 2
+        ? null
+        : new CheckedClock.PendingGap(
+            Duration.parse(parts[0]).toMillis(), Duration.parse(parts[1]).toMillis());
+  }
 
-private static String format(CheckedClock.Memory memory) {
+  private static String format(CheckedClock.Memory memory) {
     String first = Instant.ofEpochMilli(memory.trustedMs()) + (memory.jumped() ? JUMPED : "");
     Long confirmedMs = memory.confirmedMs();
+    CheckedClock.PendingGap pending = memory.pending();
+    int firstLineBytes = pending == null ? FIRST_LINE_BYTES : FIRST_LINE_BYTES_IN_HOLD;
     String text =
         first
-            + " ".repeat(FIRST_LINE_BYTES - 1 - first.length())
+            + " ".repeat(firstLineBytes - 1 - first.length())
             + "\n"
             + CONFIRMED
             + (confirmedMs == null ? NEVER : Instant.ofEpochMilli(confirmedMs).toString())
             + "\n";
-    CheckedClock.PendingGap pending = memory.pending();
-if (pending != null) { text += PENDING + Duration.ofMillis(pending.gapMs()) + " for " + Duration.ofMillis(pending.heldMs()) + "\n"; }
-CRC32C checksum = new CRC32C();
+
+    if (pending != null) {
+      text +=
+          PENDING
+              + Duration.ofMillis(pending.gapMs())
+              + " for "
+              + Duration.ofMillis(pending.heldMs())
+              + "\n";
+    }
+    CRC32C checksum = new CRC32C();
     checksum.update(text.getBytes(StandardCharsets.UTF_8));
     return text + "crc32c " + Long.toHexString(checksum.getValue()) + "\n";
   }

@@ -1,6 +1,5 @@
 package io.millrace.server.clock;
 
-import io.millrace.server.peer.PeerTime;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -10,6 +9,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.PeerClocks;
+import io.millrace.server.peer.PeerTime;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

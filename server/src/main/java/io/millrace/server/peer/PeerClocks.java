@@ -21,15 +21,19 @@ public final class PeerClocks {
   }
 
   /** The time that a broker attests, or -1. Fails if it is down or runs an earlier release. */
-  public CompletableFuture<Long> ask(int broker) {return read(broker).thenApply(PeerTime::attestedMs); }
+  public CompletableFuture<Long> ask(int broker) {
+    return read(broker).thenApply(PeerTime::attestedMs);
+  }
 
-/** As {@link #ask}, with the broker's wall clock. */
-@Internal
-public CompletableFuture<PeerTime> read(int broker) {
+  /** As {@link #ask}, with the broker's wall clock. */
+  @Internal
+  public CompletableFuture<PeerTime> read(int broker) {
     return calls
         .askUntilTimeout(broker, DescribeClockRequest.builder().build())
         .thenApply(DescribeClockResponse.class::cast)
-        .thenApply(answer -> new PeerTime(answer.errorCode() == 0 ? answer.attestedMs() : -1, answer.wallMs()));
+        .thenApply(
+            answer ->
+                new PeerTime(answer.errorCode() == 0 ? answer.attestedMs() : -1, answer.wallMs()));
   }
 
   /** Closes the connections to all other brokers. */

@@ -1,10 +1,10 @@
 package io.millrace.server.clock;
 
-import io.millrace.server.peer.PeerTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ShiftedClock;
+import io.millrace.server.peer.PeerTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,9 +53,11 @@ class CheckedClockTest {
     heard(broker, truth.wallMillis() + errorDays * DAY, clock.monotonicNanos());
   }
 
-  private void heard(int broker, long timeMs, long askedNanos) { clock.heard(broker, new PeerTime(timeMs, timeMs), askedNanos); }
+  private void heard(int broker, long timeMs, long askedNanos) {
+    clock.heard(broker, new PeerTime(timeMs, timeMs), askedNanos);
+  }
 
-private void restart(long downtimeMs) {
+  private void restart(long downtimeMs) {
     CheckedClock.Memory memory = Objects.requireNonNull(clock.memory());
     truth.advanceMillis(downtimeMs);
     clock = newClock();
@@ -99,22 +101,31 @@ private void restart(long downtimeMs) {
   }
 
   @Test
-void jumpOfOneBroker_orOfMonths_orBack_isNoDowntime() {
- for (int days : new int[] {60, -1}) { setErrorDays(days); assertHolds("jumped"); assertThat(clock.looksLikeDowntime()).isFalse(); }
- setErrorDays(1); pass(0); hear(2, 0);
- assertHolds("ahead of the other brokers");
- assertThat(clock.looksLikeDowntime()).isFalse();
-}
+  void jumpOfOneBroker_orOfMonths_orBack_isNoDowntime() {
+    for (int days : new int[] {60, -1}) {
+      setErrorDays(days);
+      assertHolds("jumped");
+      assertThat(clock.looksLikeDowntime()).isFalse();
+    }
+    setErrorDays(1);
+    pass(0);
+    hear(2, 0);
+    assertHolds("ahead of the other brokers");
+    assertThat(clock.looksLikeDowntime()).isFalse();
+  }
 
-@Test
-void laterJump_getsAWholeHoldOfItsOwn() {
- setErrorDays(1); pass(0); pass(DAY - 1);
- setErrorDays(300); pass(1);
- pass(DAY - 1);
- assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis() + DAY);
-}
+  @Test
+  void laterJump_getsAWholeHoldOfItsOwn() {
+    setErrorDays(1);
+    pass(0);
+    pass(DAY - 1);
+    setErrorDays(300);
+    pass(1);
+    pass(DAY - 1);
+    assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis() + DAY);
+  }
 
-@Test
+  @Test
   void manySmallSteps_areAJump() {
     for (int step = 1; step <= 100; step++) {
       machine.setError(Duration.ofSeconds(50L * step));
@@ -165,7 +176,10 @@ void laterJump_getsAWholeHoldOfItsOwn() {
 
   @Test
   void otherBrokers_stillCountAfterAPause_andTheirTimeRunsOnAfterADayOfSilence() {
-    setErrorDays(30); pass(0); hear(2, 0); assertHolds("the other brokers");
+    setErrorDays(30);
+    pass(0);
+    hear(2, 0);
+    assertHolds("the other brokers");
     pass(2 * DAY);
     assertHolds("the other brokers");
     for (long passed = 0; passed < DAY; passed += 1_000) {
@@ -224,6 +238,7 @@ void laterJump_getsAWholeHoldOfItsOwn() {
       clock.check(0);
       assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis() - 1_000);
       assertHolds("30 days ahead");
+      assertThat(clock.looksLikeDowntime()).isFalse();
       restart(0);
     }
   }
@@ -272,7 +287,9 @@ void laterJump_getsAWholeHoldOfItsOwn() {
   @Test
   void flippedOrShortFile_neverGivesAnotherTime(@TempDir Path directory) throws IOException {
     ClockFile file = new ClockFile(List.of(directory));
-    var memory = new CheckedClock.Memory(truth.wallMillis(), false, truth.wallMillis() - 1, new CheckedClock.PendingGap(DAY, 5));
+    var memory =
+        new CheckedClock.Memory(
+            truth.wallMillis(), false, truth.wallMillis() - 1, new CheckedClock.PendingGap(DAY, 5));
     file.write(memory);
     assertThat(file.read()).contains(memory);
     Path path = directory.resolve(ClockFile.NAME);
@@ -299,6 +316,13 @@ void laterJump_getsAWholeHoldOfItsOwn() {
 
     file.write(new CheckedClock.Memory(truth.wallMillis(), true, truth.wallMillis()));
     assertThat(new String(Files.readAllBytes(path), 0, 100, StandardCharsets.UTF_8).strip())
+        .isEqualTo(former);
+
+    file.write(
+        new CheckedClock.Memory(
+            truth.wallMillis(), true, null, new CheckedClock.PendingGap(DAY, 0)));
+    assertThat(new String(Files.readAllBytes(path), 0, 200, StandardCharsets.UTF_8).strip())
+        .as("what 1.2.0 reads during a hold")
         .isEqualTo(former);
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.server.clock;
 
-import io.millrace.server.peer.PeerTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
@@ -12,6 +11,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.ConnectionException.Kind;
+import io.millrace.server.peer.PeerTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

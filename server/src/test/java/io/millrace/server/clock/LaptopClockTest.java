@@ -23,7 +23,9 @@ class LaptopClockTest {
   @ParameterizedTest
   @CsvSource({"1, 1", "1, 2", "1, 1000", "3, 1", "3, 2", "3, 7", "3, 1000"})
   void yearOfNights_raisesNoWarning_andExpiryKeepsUp(int size, int daysBetweenRestarts) {
-    while (brokers.size() < size) { brokers.add(newClock(size)); }
+    while (brokers.size() < size) {
+      brokers.add(newClock(size));
+    }
     Duration asleep = Duration.ZERO;
     for (int day = 1; day <= 250; day++) {
       for (int quarter = 0; quarter < 32; quarter++) {
@@ -33,7 +35,9 @@ class LaptopClockTest {
       }
       asleep = asleep.plusHours(day % 5 == 0 ? 64 : 16);
       machine.setError(asleep);
-      if (day % daysBetweenRestarts == 0) { brokers.replaceAll(this::restart); }
+      if (day % daysBetweenRestarts == 0) {
+        brokers.replaceAll(this::restart);
+      }
     }
   }
 
@@ -54,7 +58,8 @@ class LaptopClockTest {
       for (int id = 0; id < brokers.size(); id++) {
         CheckedClock other = brokers.get(id);
         if (!other.equals(clock)) {
-          clock.heard(id, new PeerTime(other.attestedMillis(), other.wallMillis()), clock.monotonicNanos());
+          clock.heard(
+              id, new PeerTime(other.attestedMillis(), other.wallMillis()), clock.monotonicNanos());
         }
       }
       clock.check(HOLD_MS);
@@ -66,6 +71,8 @@ class LaptopClockTest {
       assertThat(clock.looksLikeDowntime()).as(clock.doubt()).isTrue();
       assertThat(clock.doubt()).doesNotContain("ahead of the other brokers");
     }
-    assertThat(Duration.ofMillis(machine.wallMillis() - clock.earliestMillis())).isBetween(Duration.ZERO, Duration.ofDays(10));
+    // Two holds take six working days, which can span two weekends.
+    assertThat(Duration.ofMillis(machine.wallMillis() - clock.earliestMillis()))
+        .isBetween(Duration.ZERO, Duration.ofDays(11));
   }
 }
