@@ -71,7 +71,6 @@
     <test.jvm.pages/>
     <!-- The profiles "thorough" and "coverage" change these. -->
     <excluded.tags>thorough</excluded.tags>
-    <spotless.check.skip>true</spotless.check.skip>
     <coverage.agent/>
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
@@ -592,40 +591,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- What CI runs: the formatter's check, Error Prone, simulations with more seeds, and the slow tests. -->
+    <!-- What CI runs: simulations with more seeds, and the slow tests. -->
     <profile>
       <id>thorough</id>
       <properties>
         <excluded.tags/>
-        <spotless.check.skip>false</spotless.check.skip>
       </properties>
       <build>
         <plugins>
-          <!-- Error Prone needs the access to the compiler that .mvn/jvm.config grants. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:NonOverridingEquals:OFF -Xep:AssignmentExpression:OFF -Xep:ArrayRecordComponent:OFF -Xep:JdkObsolete:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:PatternMatchingInstanceof:OFF</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
@@ -633,6 +606,54 @@
               <systemPropertyVariables>
                 <millrace.seeds>24</millrace.seeds>
               </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For .ci/lint, which runs it in this project only. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <!-- The version that Error Prone was built with. -->
+        <protobuf.version>3.25.5</protobuf.version>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.google.googlejavaformat</groupId>
+          <artifactId>google-java-format</artifactId>
+          <version>${google-java-format.version}</version>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <!-- Error Prone needs the access to the compiler that this file grants. -->
+                <arg>@.mvn/jvm.config</arg>
+                <arg>-XX:TieredStopAtLevel=4</arg>
+                <arg>-Xms1g</arg>
+                <arg>-classpath</arg>
+                <classpath/>
+                <arg>.ci/Lint.java</arg>
+                <arg>target/lint/all-files</arg>
+                <arg>target/lint/changed-files</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:NonOverridingEquals:OFF -Xep:AssignmentExpression:OFF -Xep:ArrayRecordComponent:OFF -Xep:JdkObsolete:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:PatternMatchingInstanceof:OFF</arg>
+              </arguments>
             </configuration>
           </plugin>
         </plugins>
@@ -741,14 +762,6 @@
                 </includes>
               </java>
             </configuration>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

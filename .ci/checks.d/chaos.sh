@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Lints the fault tests, and tests their checker and their disk.
-shellcheck .ci/run chaos/run
+shellcheck chaos/run
 cd chaos || exit
 ruff check --no-cache
 ruff format --no-cache --check

@@ -7,4 +7,12 @@ git grep -lE '^#!.*sh$' millrace deploy bench/testkit extensions/testkit example
 
 # Tells the launcher that Maven has just built the jars.
 touch tools/target/dist/built
-deploy/tests/run
+source .ci/select.sh
+if runs image && runs chart; then
+  deploy/tests/run
+else
+  image=(test_image test_testcontainers) chart=(test_chart)
+  runs image || image=(test_image.ImageTest.test_apache_variables_with_a_setup_container)
+  runs chart || chart=(test_chart.ValuesTest test_chart.StartScriptTest)
+  deploy/tests/run test_debian "${chart[@]}" "${image[@]}"
+fi

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # Follows the README of the project that "millrace streams new" writes: build, test, run and reset.
+source .ci/select.sh
+runs examples || exit 0
 export MILLRACE_NO_BUILD=1 MILLRACE_BOOTSTRAP_SERVER=localhost:${PORT:-9492} PATH=$PWD:$PATH
 # These processes end before the optimizing compiler would pay off.
 quick=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)

@@ -1,2 +1,7 @@
 # shellcheck shell=bash
-extensions/testkit/compatibility/run
+source .ci/select.sh
+if runs testkit; then
+  extensions/testkit/compatibility/run
+else
+  extensions/testkit/compatibility/run --short
+fi

@@ -44,7 +44,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ github.ref_type == 'tag' && '--all' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -138,6 +138,7 @@ class MoveFromKafkaIT {
   }
 
   @Test
+  @Tag("short")
   void copy_keepsOffsetsRecordsAndInheritedConfigs() throws Exception {
     source.create(
         new NewTopic("copy.compacted", 1, (short) 2)

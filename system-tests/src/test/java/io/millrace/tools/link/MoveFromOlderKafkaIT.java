@@ -1,9 +1,12 @@
 package io.millrace.tools.link;
 
+import org.junit.jupiter.api.Tag;
+
 /**
  * The same moves from Kafka with ZooKeeper. By default that is Kafka 2.8, without the slow tests.
  * {@code -Dmillrace.source-kafka=3.9.2} chooses a release, and runs all tests that it can.
  */
+@Tag("older-kafka")
 class MoveFromOlderKafkaIT extends MoveFromKafkaIT {
   private static final String RELEASE = "millrace.source-kafka";
 

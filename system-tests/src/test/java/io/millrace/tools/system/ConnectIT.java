@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(400)
 @Tag("thorough")
+@Tag("connect")
 class ConnectIT {
   private static final Path MANUAL = Path.of("../docs/connectors.md");
 

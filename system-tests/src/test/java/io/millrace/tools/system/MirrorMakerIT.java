@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The backup in {@code examples/backup}. */
 @Tag("thorough")
+@Tag("examples")
 class MirrorMakerIT {
   /** MirrorMaker's own policies would change this name. */
   private static final String TOPIC = "device-heartbeats";

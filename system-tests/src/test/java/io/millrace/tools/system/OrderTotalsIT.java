@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The pipeline in {@code examples/order-totals}, set up with the commands in its README. */
 @Tag("thorough")
+@Tag("connect")
 class OrderTotalsIT {
   private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath();
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(600)
 @Tag("thorough")
+@Tag("connect")
 class TableCopyIT {
   private static final String PLAIN = "(id int PRIMARY KEY, v text)";
   private static final String COPY = "--key id --deletes ";

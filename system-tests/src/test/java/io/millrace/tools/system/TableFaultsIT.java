@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Connectors for PostgreSQL under kills, bad records and lost slots. */
 @Timeout(600)
 @Tag("thorough")
+@Tag("connect")
 class TableFaultsIT {
   private static final String QUICK =
       "--rows --wait-s 0 --set heartbeat.interval.ms=200 --set status.update.interval.ms=200";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Kafka Streams program in {@code examples/word-count}. */
 @Tag("thorough")
+@Tag("examples")
 class WordCountIT {
   private static final int PARTITIONS = 4;
   private static final int LINES = 5_000;

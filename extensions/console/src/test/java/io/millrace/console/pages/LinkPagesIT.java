@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The pages and the API for links. */
 @Tag("thorough")
+@Tag("browser")
 class LinkPagesIT extends SamplePages {
   @Test
   void link_showsItsMirrorsAndGroups_andIsPausedAndResumed() {

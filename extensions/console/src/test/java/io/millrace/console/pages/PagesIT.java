@@ -18,6 +18,7 @@ import org.openqa.selenium.Keys;
 
 /** What a user does in the console, in Chromium against three nodes. */
 @Tag("thorough")
+@Tag("browser")
 class PagesIT extends SamplePages {
   private static final String MARKUP = "<b id=markup>a/b</b>?#%";
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a node with logins, and an outside registry that has a login of its own. */
 @Tag("thorough")
+@Tag("browser")
 class SchemaPagesIT {
   private static final String FIRST =
       """

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a node with logins and permissions. */
 @Tag("thorough")
+@Tag("browser")
 class SecuredPagesIT {
   @TempDir private static Path directory;
   @AutoClose private static Browser browser;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The pages and the API for Kafka Streams applications and connectors. */
 @Tag("thorough")
+@Tag("browser")
 class StreamsPagesIT extends SamplePages {
   @BeforeAll
   void createOrders() {

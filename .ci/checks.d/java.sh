@@ -1,0 +1,2 @@
+# shellcheck shell=bash
+.ci/lint "${MILLRACE_BASE:---all}"

@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# Decides what a run may leave out. Changes are counted from the commit in last-full-run, because a clone may lack the
+# branch that it will be merged into. An old commit in that file costs time, but hides nothing.
+
+# changed_since COMMIT PATHSPEC...: an error of Git counts as a change.
+changed_since() {
+  ! git diff --quiet "$1" -- "${@:2}" || [ -n "$(git ls-files --others --exclude-standard -- "${@:2}")" ]
+}
+
+# Sets "base" to the commit to compare with, and leaves it empty if everything must run.
+find_base() {
+  base=$(cat .ci/last-full-run) || true
+  if ! git merge-base --is-ancestor "$base" HEAD 2>/dev/null; then
+    echo "== checking everything, because '$base' from .ci/last-full-run is not in the history of this commit"
+    base=
+  elif changed_since "$base" pom.xml .mvn .ci ':!.ci/last-full-run'; then
+    echo "== checking everything, because the build or CI has changed since ${base:0:8}"
+    base=
+  fi
+}
+
+# Prints the groups that are unchanged since a commit, except the one whose turn it is. The turn depends only on the
+# history, so a second run of a commit runs the same tests.
+groups_to_leave_out() {
+  local groups group paths turn
+  mapfile -t groups < <(awk '/^[a-z]/ { print $1 }' .ci/groups | uniq)
+  turn=$(($(git rev-list --count HEAD) % ${#groups[@]}))
+  for group in "${groups[@]}"; do
+    mapfile -t paths < <(
+      awk -v group="$group" '$1 == group { for (i = 2; i <= NF; i++) print $i }' .ci/groups
+      git grep --untracked -lF "@Tag(\"$group\")" -- '*IT.java'
+    )
+    [ "$group" = "${groups[turn]}" ] || changed_since "$1" "${paths[@]}" || echo "$group"
+  done
+}
+
+# Whether this run includes the whole of a group.
+runs() {
+  [[ " ${MILLRACE_LEFT_OUT:-} " != *" $1 "* ]]
+}
