@@ -1,5 +1,7 @@
 package io.millrace.metadata;
 
+import java.time.Duration;
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
@@ -264,12 +266,8 @@ class MetadataNodeTest {
   }
 
   private static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + 30 * SECOND;
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-      LockSupport.parkNanos(5_000_000);
-    }
-  }
+Await.awaitTrue(what, Duration.ofSeconds(30), condition::getAsBoolean);
+}
 
   private static List<VoterAddress> freePorts(int count) {
     List<VoterAddress> voters = new ArrayList<>();

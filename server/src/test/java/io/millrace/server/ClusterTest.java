@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -165,14 +166,8 @@ class ClusterTest {
     }
 
     void awaitAcknowledged(int count) {
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-      while (lastAcknowledged < count) {
-        assertThat(System.nanoTime())
-            .as("acknowledged up to %s", lastAcknowledged)
-            .isLessThan(deadline);
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-      }
-    }
+Await.awaitTrue(count + " acknowledgements", Duration.ofSeconds(60), () -> lastAcknowledged >= count);
+}
 
     List<Integer> end() throws InterruptedException {
       stop.set(true);

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import java.time.Duration;
+import io.millrace.testing.Await;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -46,31 +48,10 @@ final class TestNodes {
 
   /** Repeats the assertions until they hold. The failure says what they saw last. */
   static void eventually(Runnable assertions) {
-    AtomicReference<@Nullable AssertionError> last = new AtomicReference<>();
-    try {
-      awaitTrue(
-          () -> {
-            try {
-              assertions.run();
-              return true;
-            } catch (AssertionError notYet) {
-              last.set(notYet);
-              return false;
-            }
-          });
-    } catch (AssertionError expired) {
-      String seen = String.valueOf(last.get()).replaceAll("\\s+", " ");
-      throw new AssertionError(expired.getMessage() + "; last: " + seen, last.get());
-    }
-  }
+Await.eventually(assertions::run);
+}
 
   static void awaitTrue(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("not within " + START_SECONDS + " s");
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2)); // leaves the CPU to the nodes
-    }
-  }
+Await.awaitTrue(condition::getAsBoolean);
+}
 }

@@ -1,5 +1,7 @@
 package io.millrace.console;
 
+import java.time.Duration;
+import io.millrace.testing.Await;
 import io.millrace.link.LinkExtension;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.server.Node;
@@ -151,21 +153,10 @@ public final class HttpNodes implements AutoCloseable {
     return RawHttp.plain(ports.get(3 * id - 1));
   }
 
-  /** Repeats assertions until they hold. */
+  /** Repeats assertions until they hold, also while a node refuses connections. */
   public static void eventually(Runnable assertions) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-    while (true) {
-      try {
-        assertions.run();
-        return;
-      } catch (AssertionError | UncheckedIOException notYet) {
-        if (System.nanoTime() > deadline) {
-          throw notYet;
-        }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      }
-    }
-  }
+Await.eventually(Duration.ofSeconds(90), UncheckedIOException.class, assertions::run);
+}
 
   @Override
   public void close() {

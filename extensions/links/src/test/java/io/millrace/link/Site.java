@@ -1,5 +1,6 @@
 package io.millrace.link;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -90,19 +91,8 @@ final class Site implements AutoCloseable {
   }
 
   static void eventually(Runnable check) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      try {
-        check.run();
-        return;
-      } catch (AssertionError | RuntimeException notYet) {
-        if (System.nanoTime() > deadline) {
-          throw notYet;
-        }
-        LockSupport.parkNanos(200_000_000);
-      }
-    }
-  }
+Await.eventually(PATIENCE, RuntimeException.class, check::run);
+}
 
   static <T> T await(@Nullable CompletableFuture<T> call) {
     return Objects.requireNonNull(call).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();

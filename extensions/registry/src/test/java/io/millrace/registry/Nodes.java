@@ -1,5 +1,7 @@
 package io.millrace.registry;
 
+import java.time.Duration;
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -58,9 +60,6 @@ final class Nodes {
   }
 
   static void await(BooleanSupplier condition) {
-    for (int attempt = 0; !condition.getAsBoolean(); attempt++) {
-      assertThat(attempt).as("attempts").isLessThan(1_200);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-    }
-  }
+Await.awaitTrue("a condition", Duration.ofMinutes(2), condition::getAsBoolean);
+}
 }

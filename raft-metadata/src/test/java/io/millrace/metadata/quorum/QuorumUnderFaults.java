@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.QuorumStatus;
@@ -208,16 +209,10 @@ final class QuorumUnderFaults implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertNoVoterStopped();
-      if (System.nanoTime() - deadline > 0) {
-        List<QuorumStatus> all = voters.running().stream().map(RatisQuorum::status).toList();
-        throw new AssertionError("timed out waiting for " + what + ": " + all);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
-  }
+try { Await.awaitTrue(what, PATIENCE, () -> { assertNoVoterStopped(); return condition.getAsBoolean(); });
+} catch (AssertionError e) { List<QuorumStatus> all = voters.running().stream().map(RatisQuorum::status).toList();
+throw new AssertionError(e.getMessage() + ": " + all, e); }
+}
 
   @Override
   public void close() {

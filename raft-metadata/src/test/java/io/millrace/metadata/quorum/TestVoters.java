@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -266,12 +267,8 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("timed out waiting for " + what).isLessThan(deadline);
-      LockSupport.parkNanos(5_000_000);
-    }
-  }
+Await.awaitTrue(what, PATIENCE, condition::getAsBoolean);
+}
 
   @Override
   public CompletableFuture<VoterStatus> probe(VoterAddress voter) {

@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Consumer;
@@ -147,12 +148,8 @@ final class CommandCluster implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).as("not within 90 s: %s", what).isPositive();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
-    }
-  }
+Await.awaitTrue(what, Duration.ofSeconds(90), condition::getAsBoolean);
+}
 
   @Override
   public void close() {

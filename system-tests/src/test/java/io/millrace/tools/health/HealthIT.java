@@ -1,5 +1,7 @@
 package io.millrace.tools.health;
 
+import java.time.Duration;
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
@@ -50,7 +52,7 @@ class HealthIT {
 
   @ParameterizedTest
   @MethodSource("states")
-  void badState_showsEverywhere_untilItIsRepaired(BadStates.State state) throws Throwable {
+  void badState_showsEverywhere_untilItIsRepaired(BadStates.State state) {
     Runnable repair = state.cause().apply(cluster);
     try {
       eventually(() -> assertThat(state.checks()).as("%s", report()).allMatch(report()::has));
@@ -81,7 +83,7 @@ class HealthIT {
   }
 
   @Test
-  void largestUserOfMemory_isNamedOnlyToAnAdministrator() throws Throwable {
+  void largestUserOfMemory_isNamedOnlyToAnAdministrator() {
     Runnable repair = BadStates.fillBudget(cluster, 85);
     try {
       eventually(
@@ -97,7 +99,7 @@ class HealthIT {
   }
 
   @Test
-  void withoutAQuorum_noListCallsATopicHealthy() throws Throwable {
+  void withoutAQuorum_noListCallsATopicHealthy() {
     cluster.create("shop-news");
     cluster.kill(2, 3);
     try {
@@ -190,19 +192,7 @@ class HealthIT {
         .toList();
   }
 
-  private static void eventually(Executable assertions) throws Throwable {
-    long deadline =
-        System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("millrace.patience", 120));
-    while (true) {
-      try {
-        assertions.execute();
-        return;
-      } catch (AssertionError notYet) {
-        if (System.nanoTime() > deadline) {
-          throw notYet;
-        }
-        Thread.sleep(200);
-      }
-    }
-  }
+  private static void eventually(Await.Assertions assertions) {
+Await.eventually(Duration.ofSeconds(Long.getLong("millrace.patience", 120)), assertions);
+}
 }

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,9 +40,7 @@ class LinkedRegistryIT {
         Admin admin = Admin.builder().bootstrapServers(standby.address(1)).build()) {
       assertThat(post(source, "/versions", "int").path("id").asInt()).isEqualTo(1);
       admin.createLink(NewLink.of("east", source.address(1)), false).join();
-      while (!post(standby, "", "int").has("id")) {
-        Thread.sleep(100);
-      }
+      Await.eventually(() -> assertThat(post(standby, "", "int").has("id")).isTrue());
 
       assertThat(post(standby, "/versions", "int").path("id").asInt()).isEqualTo(1);
       assertThat(post(standby, "/versions", "long").toString()).contains("42205", "east");

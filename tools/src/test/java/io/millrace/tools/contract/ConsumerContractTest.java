@@ -1,5 +1,6 @@
 package io.millrace.tools.contract;
 
+import io.millrace.testing.Await;
 import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -913,14 +914,9 @@ class ConsumerContractTest {
   }
 
   private void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("not true within 30 s; handled " + handled);
-      }
-      LockSupport.parkNanos(5_000_000);
-    }
-  }
+try { Await.awaitTrue("a condition", Duration.ofSeconds(30), condition::getAsBoolean);
+} catch (AssertionError e) { throw new AssertionError(e.getMessage() + "; handled " + handled, e); }
+}
 
   private void awaitWarning(Way way, String text, Runnable cause) {
     Logger logger =

@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import io.millrace.testing.Await;
 import static io.millrace.tools.CommandNode.get;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
@@ -168,19 +169,19 @@ class KerberosTest {
     try (Admin withKeytab = admin(client(1, keytab));
         Admin withCache = admin(client(1, cacheJaas(cache)))) {
       assertThat(nameOf(withKeytab)).isEqualTo("brief");
-      await( // on a busy machine, the ticket can expire before it is read
+      Await.awaitTrue( // on a busy machine, the ticket can expire before it is read
           () -> {
             kdc.kinit("carol", cache, "3s");
             return withCache.describeCaller().handle((caller, failure) -> failure == null).get();
           });
       kdc.kinit("alice", cache, "1h");
 
-      await(() -> kdc.count("AS_REQ.*ISSUE.*brief@") >= 3);
-      await(() -> kdc.count("TGS_REQ.*ISSUE.*carol@.* for krbtgt") >= 2);
+      Await.awaitTrue(() -> kdc.count("AS_REQ.*ISSUE.*brief@") >= 3);
+      Await.awaitTrue(() -> kdc.count("TGS_REQ.*ISSUE.*carol@.* for krbtgt") >= 2);
 
       assertThat(nameOf(withKeytab)).isEqualTo("brief");
       assertThat(nameOf(withCache)).isEqualTo("carol");
-      await(() -> kdc.count("TGS_REQ.*ISSUE.*carol@.* for kafka") >= 2);
+      Await.awaitTrue(() -> kdc.count("TGS_REQ.*ISSUE.*carol@.* for kafka") >= 2);
     }
   }
 
@@ -210,7 +211,7 @@ class KerberosTest {
     assertThat(LOG).anyMatch(line -> line.matches(".*login-failed.*keytab has no key.*"));
 
     Files.delete(kdc.keytab("other/localhost"));
-    await(() -> node.run("doctor").out().contains("other_localhost.keytab is not a file"));
+    Await.awaitTrue(() -> node.run("doctor").out().contains("other_localhost.keytab is not a file"));
 
     kdc.export("other/localhost");
     assertThat(whoIs(client)).isEqualTo("alice");
@@ -232,7 +233,7 @@ class KerberosTest {
         kdc.export(principal);
         cluster.restart(List.of(1));
 
-        await(() -> admin.describeCaller().handle((caller, failure) -> failure == null).get());
+        Await.awaitTrue(() -> admin.describeCaller().handle((caller, failure) -> failure == null).get());
       }
     }
   }
@@ -279,7 +280,7 @@ class KerberosTest {
           get(producer.send(ProducerRecord.of("copied", "on both nodes")));
         }
         consumer.assign(List.of(new TopicPartition("orders", 0)));
-        await(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+        Await.awaitTrue(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
       }
       var asAlice =
           new KerberosConfig(
@@ -389,9 +390,5 @@ class KerberosTest {
   }
 
   /** The test's timeout ends the wait. */
-  private static void await(Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      Thread.sleep(50);
-    }
-  }
+  
 }
