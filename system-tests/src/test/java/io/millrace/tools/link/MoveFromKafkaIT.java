@@ -1,5 +1,6 @@
 package io.millrace.tools.link;
 
+import io.millrace.testing.Await;
 import static io.millrace.tools.link.Site.PATIENCE;
 import static io.millrace.tools.link.Site.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +13,6 @@ import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.tools.system.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -419,20 +419,16 @@ class MoveFromKafkaIT {
   }
 
   private static void awaitCounts(Site site, int count) {
-    Await.until(count + " counts", PATIENCE, () -> site.read("shop.counts").size() >= count);
-  }
+Await.eventually(PATIENCE, Exception.class, () -> assertThat(site.read("shop.counts").size()).as("counts").isGreaterThanOrEqualTo(count));
+}
 
   private void awaitCopy(String topic) {
-    Await.until(
-        "the copy of " + topic, PATIENCE, () -> target.ends(topic).equals(source.ends(topic)));
-  }
+Await.eventually(PATIENCE, Exception.class, () -> assertThat(target.ends(topic)).isEqualTo(source.ends(topic)));
+}
 
   private void awaitOffsets(String group) {
-    Await.until(
-        "the offsets of " + group,
-        PATIENCE,
-        () -> target.committed(group).equals(source.committed(group)));
-  }
+Await.eventually(PATIENCE, Exception.class, () -> assertThat(target.committed(group)).isEqualTo(source.committed(group)));
+}
 
   private KafkaProducer<String, String> inTransaction(String id) {
     var producer =

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +38,10 @@ final class ExampleProgram implements AutoCloseable {
     return new ExampleProgram(maven.start(), output);
   }
 
-  /** Waits for what the program should do. The message of a failure has its output. */
+  /** Waits for the data that the program should write. The message of a failure has its output. */
   void await(String what, Callable<Boolean> condition) throws IOException {
     try {
-      Await.until(what, Duration.ofMinutes(4), condition);
+      Await.arrival(what, Duration.ofMinutes(4), condition);
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + Files.readString(output), e);
     }

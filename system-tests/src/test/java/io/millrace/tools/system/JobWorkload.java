@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -134,11 +135,8 @@ final class JobWorkload implements AutoCloseable {
   void finishAndVerify() throws ExecutionException, InterruptedException {
     isProducing = false;
     producer.get();
-    Await.until(
-        "all committed jobs are delivered",
-        PATIENCE,
-        () -> offsetsOfDelivered.keySet().containsAll(committed));
-    isWorking = false;
+    Await.eventually(PATIENCE, () -> assertThat(committed.stream().filter(job -> !offsetsOfDelivered.containsKey(job))).as("committed jobs that were not delivered").isEmpty());
+isWorking = false;
     for (Future<?> task : tasks) {
       task.get();
     }

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -159,8 +160,7 @@ final class Workload implements AutoCloseable {
       consumer.assign(all);
       consumer.seekToBeginning(all);
       Map<TopicPartition, Long> ends = consumer.endOffsets(all);
-      Await.until(
-          "all records up to " + ends,
+      Await.arrival("all records up to " + ends,
           Duration.ofSeconds(60),
           () -> {
             consumer
