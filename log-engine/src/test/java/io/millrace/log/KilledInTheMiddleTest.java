@@ -37,7 +37,7 @@ final class KilledInTheMiddleTest {
    * How many ways to lose power are tried at each change; each preserves different directory
    * entries.
    */
-  private static final List<Long> WAYS_TO_LOSE_POWER = Seeds.oneIn(20);
+  private static final List<Long> WAYS_TO_LOSE_POWER = Seeds.oneIn(8, 3);
 
   private static final ResourceLeakDetector.Level DETECTION = ResourceLeakDetector.getLevel();
 

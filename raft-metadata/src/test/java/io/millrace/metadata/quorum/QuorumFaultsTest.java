@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class QuorumFaultsTest {
   static Stream<Arguments> runs() {
-    return Seeds.oneIn(120).stream()
+    return Seeds.oneIn(8).stream()
         .flatMap(seed -> Stream.of(Arguments.of(3, seed), Arguments.of(5, seed)));
   }
 
