@@ -1,5 +1,12 @@
 package io.millrace.tools.system;
 
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.ArrayList;
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -49,7 +56,7 @@ class GroupsIT {
   @BeforeAll
   static void startCluster() throws IOException {
     cluster =
-        GroupClusters.start(directory, 3, Map.of("group.consumer.session.timeout.ms", SESSION_MS));
+        GroupClusters.start(directory, 3, Map.of("group.consumer.session.timeout.ms", SESSION_MS, "transaction.state.log.num.partitions", "1"));
   }
 
   @AfterAll
@@ -293,21 +300,34 @@ class GroupsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void readCommitted_isSupported(String protocol) throws Exception {
-    String group = "isolated-" + protocol;
-    Set<TopicPartition> partitions = topics(group, 1, 2);
-    Properties settings =
-        settings(protocol, group, protocol.equals("classic") ? "range" : "uniform");
-    settings.put("isolation.level", "read_committed");
-    GroupLedger ledger = new GroupLedger();
-    Map<TopicPartition, Long> ends = GroupClusters.produce(cluster, partitions, 20);
+  void readCommitted_skipsAbortedRecords_andWaitsForAnOpenTransaction(String protocol) throws Exception {
+String group = "isolated-" + protocol;
+TopicPartition partition = topics(group, 1, 1).iterator().next();
+String topic = partition.topic();
+Properties settings = settings(protocol, group, protocol.equals("classic") ? "range" : "uniform");
+settings.put("isolation.level", "read_committed");
+settings.put("auto.offset.reset", "earliest");
+Map<String, Object> writer = Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", group);
+try (var producer = new KafkaProducer<>(writer, new StringSerializer(), new StringSerializer());
+ var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+producer.initTransactions();
+producer.beginTransaction();
+producer.send(new ProducerRecord<>(topic, "aborted")).get();
+producer.abortTransaction();
+producer.beginTransaction();
+producer.send(new ProducerRecord<>(topic, "committed"));
+producer.commitTransaction();
+producer.beginTransaction();
+long open = producer.send(new ProducerRecord<>(topic, "open")).get().offset();
 
-    try (GroupMember member =
-        new GroupMember("a", settings, Subscription.topics(List.of(group + "-0")), ledger)) {
-      ledger.awaitCommitted(ends, LIMIT);
-    }
-    ledger.verify();
-  }
+consumer.subscribe(List.of(topic));
+assertThat(nextValues(consumer)).containsExactly("committed");
+assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, open);
+
+producer.commitTransaction();
+assertThat(nextValues(consumer)).containsExactly("open");
+}
+}
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
@@ -328,7 +348,12 @@ class GroupsIT {
     ledger.verify();
   }
 
-  private static Properties settings(String protocol, String group, String assignor) {
+  private static List<String> nextValues(KafkaConsumer<String, String> consumer) {
+List<String> values = new ArrayList<>();
+Await.arrival("a record", LIMIT, () -> { consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value())); return !values.isEmpty(); });
+return values; }
+
+private static Properties settings(String protocol, String group, String assignor) {
     return protocol.equals("classic")
         ? GroupClusters.classic(cluster, group, assignor)
         : GroupClusters.modern(cluster, group, assignor);

@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,6 +100,7 @@ class RunningBrokerTest extends AnyBroker {
     // then
     assertThat(get(only(admin.describeConfigs(List.of(resource)), resource)))
         .anyMatch(entry -> entry.name().equals("retention.ms") && "12345".equals(entry.value()));
+Await.eventually(() -> assertThat(get(admin.describeTopic(topic)).partitions()).hasSize(5).allMatch(PartitionDescription::hasLeader));
   }
 
   @ParameterizedTest
