@@ -12,4 +12,6 @@ public final class BrokenInvariantException extends IllegalStateException {
   public BrokenInvariantException(String message) {
     super(message);
   }
+
+public BrokenInvariantException(String message, Throwable cause) { super(message, cause); }
 }

@@ -97,10 +97,10 @@ public final class TaskFailures {
   }
 
   /**
-   * Futures also carry refusals and outages, some of them as IllegalArgumentException or
+   * The one rule for which failures of a future are bugs. Futures also carry refusals and outages, some of them as IllegalArgumentException or
    * IllegalStateException. So only the types that always mean a bug count here.
    */
-  private static boolean isBug(Throwable failure) {
+  public static boolean isBug(Throwable failure) {
     return BUGS.stream().anyMatch(type -> type.isInstance(failure)) && isFromOurCode(failure);
   }
 

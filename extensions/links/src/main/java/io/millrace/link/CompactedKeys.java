@@ -1,5 +1,6 @@
 package io.millrace.link;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.link.UnpairedRecords.Entry;
 import io.millrace.link.UnpairedRecords.Kind;
 import io.millrace.protocol.record.ControlRecords;
@@ -185,7 +186,7 @@ final class CompactedKeys {
             case DELETED_IN_MIRROR -> findDeleted(missingInMirror, mirror, "mirror", hasTime);
             case LATER_IN_SOURCE -> findLater(missingInSource, source, "mirror", hasTime);
             case DELETED_IN_SOURCE -> findDeleted(missingInSource, source, "source", hasTime);
-            case PAIR, DONE -> throw new IllegalStateException("no search in step " + step);
+            case PAIR, DONE -> throw new BrokenInvariantException("no search in step " + step);
           };
     }
     return difference;

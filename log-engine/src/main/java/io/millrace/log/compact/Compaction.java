@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.api.Internal;
 import io.millrace.log.AbortedRecords;
 import io.millrace.log.AbortedTransaction;
@@ -182,7 +183,7 @@ public final class Compaction {
   public Rewritten rewritten() {
     Rewritten ready = rewritten;
     if (phase != Phase.READY || ready == null) {
-      throw new IllegalStateException("nothing to swap in phase " + phase);
+      throw new BrokenInvariantException("nothing to swap in phase " + phase);
     }
     return ready;
   }

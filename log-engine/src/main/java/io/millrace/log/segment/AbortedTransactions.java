@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.api.Internal;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.storage.AtomicFile;
@@ -96,7 +97,7 @@ public final class AbortedTransactions {
   public void add(AbortedTransaction transaction) {
     AbortedIndex index = live;
     if (index == null) {
-      throw new IllegalStateException("segment " + baseOffset + " is sealed");
+      throw new BrokenInvariantException("segment " + baseOffset + " is sealed");
     }
     if (index.equals(AbortedIndex.NONE)) {
       index = new AbortedIndex();

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.segment.SparseIndex.Entry;
@@ -630,7 +631,7 @@ public final class Segment {
     }
     SegmentIndex index = liveIndex;
     if (index == null) {
-      throw new IllegalStateException("segment " + baseOffset + " is sealed");
+      throw new BrokenInvariantException("segment " + baseOffset + " is sealed");
     }
     if (stagedPosition - lastIndexed > indexInterval) {
       index.add(

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import com.google.protobuf.ByteString;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
@@ -338,7 +339,7 @@ final class BatchWriter {
   private void settle(Batch batch) {
     KvResult result = batch.result;
     if (result == null) {
-      throw new IllegalStateException("cannot settle a batch that has no result");
+      throw new BrokenInvariantException("cannot settle a batch that has no result");
     }
     if (result.getStatus() == KvResult.Status.OK && !batch.changes.isEmpty()) {
       propose(batch);

@@ -1,5 +1,6 @@
 package io.millrace.metadata.request;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class Operations {
   private static <R extends ControllerResponse> Operation<R> of(ControllerRequest<R> request) {
     Operation<?> operation = BY_REQUEST.get(request.getClass());
     if (operation == null) {
-      throw new IllegalStateException(request.getClass() + " is not in the table of operations");
+      throw new BrokenInvariantException(request.getClass() + " is not in the table of operations");
     }
     return (Operation<R>) operation;
   }

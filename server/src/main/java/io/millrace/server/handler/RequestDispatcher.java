@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.server.network.Reply;
@@ -37,7 +38,7 @@ public final class RequestDispatcher implements RequestProcessor {
     @Nullable Route<?> route = routes.get(context.apiKey());
     if (route == null) {
       return CompletableFuture.failedFuture(
-          new IllegalStateException("accepted without a handler: " + context.apiKey()));
+          new BrokenInvariantException("accepted without a handler: " + context.apiKey()));
     }
     return route.handle(context, request);
   }

@@ -1,5 +1,6 @@
 package io.millrace.link.cluster;
 
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.api.Internal;
 import io.millrace.client.MillraceException;
 import io.millrace.concurrent.BrokenInvariantException;
@@ -24,20 +25,10 @@ public final class Bugs {
             .filter(one -> !(one instanceof CompletionException))
             .findFirst()
             .orElse(failure);
-    if (isBug(cause)) {
-      throw new IllegalStateException("the work for a link has a bug", cause);
+    if (TaskFailures.isBug(cause)) {
+      throw new BrokenInvariantException("the work for a link has a bug", cause);
     }
   }
 
-  private static boolean isBug(Throwable cause) {
-    return cause instanceof Error
-        || cause instanceof BrokenInvariantException
-        || (cause instanceof RuntimeException
-            && !(cause instanceof MillraceException
-                || cause instanceof CompletionException
-                || cause instanceof CancellationException
-                || cause instanceof RejectedExecutionException)
-            // The project's other exceptions describe expected failures.
-            && !cause.getClass().getName().startsWith("io.millrace."));
-  }
+  
 }

@@ -19,7 +19,7 @@ class AttemptTest {
   void failureOfACluster_isAProblemOfThePart() {
     Stream.of(
             new MillraceException(ErrorCode.NETWORK_EXCEPTION, "why"),
-            new IOException("why"),
+            new IOException("why"),new IllegalStateException("why"), new IllegalArgumentException("why"),
             new TimeoutException("why"))
         .forEach(failure -> assertThat(problem(failure)).isEqualTo("cannot reach a:1: why"));
   }
@@ -30,7 +30,7 @@ class AttemptTest {
 
     Stream.of(
             new NullPointerException(),
-            new IllegalArgumentException(),
+            new IndexOutOfBoundsException(),
             new AssertionError(),
             new BrokenInvariantException("two leaders"))
         .forEach(bug -> assertThat(problem(bug)).contains("a bug").doesNotContain("cannot reach"));
