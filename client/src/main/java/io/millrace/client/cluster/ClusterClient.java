@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.network.StillConnectingException;
 import io.millrace.api.Internal;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ClientConfig;
@@ -383,7 +384,9 @@ public final class ClusterClient {
         timeoutNanos);
   }
 
-  /** Whether {@link #close} was called. */
+  @Nullable StillConnectingException stillConnecting() { return pool.stillConnecting(); }
+
+/** Whether {@link #close} was called. */
   public boolean isClosed() {
     return closed;
   }

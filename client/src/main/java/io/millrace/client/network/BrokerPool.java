@@ -1,5 +1,6 @@
 package io.millrace.client.network;
 
+import io.millrace.api.Internal;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.MillraceException;
 import io.millrace.concurrent.Clock;
@@ -58,7 +59,14 @@ public final class BrokerPool {
     return slot != null && slot.isBackingOff(clock.monotonicNanos());
   }
 
-  /** Sends a request to the broker, and connects first if necessary. */
+  /** Explains a timeout if all connections are still being opened; otherwise null. */
+@Internal
+public @Nullable StillConnectingException stillConnecting() {
+if (slots.isEmpty() || !slots.values().stream().allMatch(slot -> slot.connecting)) { return null; }
+return new StillConnectingException(slots.keySet().stream().map(key -> key.host() + ":" + key.port()).distinct().sorted().toList());
+}
+
+/** Sends a request to the broker, and connects first if necessary. */
   public CompletableFuture<ResponseMessage> send(
       BrokerInfo broker, LinkUse use, RequestMessage request, long timeoutNanos) {
     return send(broker, use, request, Short.MAX_VALUE, timeoutNanos);

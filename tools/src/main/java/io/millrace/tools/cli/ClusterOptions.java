@@ -1,5 +1,6 @@
 package io.millrace.tools.cli;
 
+import io.millrace.client.network.StillConnectingException;
 import io.millrace.client.Admin;
 import io.millrace.client.AdminBuilder;
 import io.millrace.client.ClientBuilder;
@@ -71,7 +72,10 @@ public final class ClusterOptions {
   /** Whether a broker has answered. After that, a slow answer is not a connection problem. */
   private boolean answered;
 
-  private @Nullable Properties fromFile;
+  /** A bootstrap server that has accepted a connection. */
+private @Nullable String accepting;
+
+private @Nullable Properties fromFile;
 
   /** How long to try before giving up. */
   public int timeoutMs() {
@@ -200,7 +204,7 @@ public final class ClusterOptions {
     List<String> addresses =
         Arrays.stream(bootstrapServers().split(",")).filter(address -> !address.isEmpty()).toList();
     if (!addresses.isEmpty()) { // without an address, the client itself reports the error
-      FirstContact.require(addresses, timeoutMs, err);
+      accepting = FirstContact.require(addresses, timeoutMs, err);
     }
   }
 
@@ -245,14 +249,20 @@ public final class ClusterOptions {
         && (e.error() == ErrorCode.NETWORK_EXCEPTION || e.error() == ErrorCode.REQUEST_TIMED_OUT)) {
       return new CommandFailure(
           ExitCode.UNREACHABLE,
-          "no broker answered within " + timeoutMs + " ms: " + FailureReporter.explanation(e),
+          "no broker answered within " + timeoutMs + " ms: " + whyUnanswered(e),
           "If this command changes something, check whether it did before you repeat it. A busy cluster needs a higher --timeout-ms. "
               + "The cluster may still be starting. To see what a node is waiting for, run this on its machine, with its properties file: millrace node status FILE");
     }
     return cause instanceof RuntimeException runtime ? runtime : new CompletionException(cause);
   }
 
-  /** What to do if no broker answers at these addresses. */
+  /** A silent broker gets the same words, whether the command or the connection times out first. */
+private String whyUnanswered(MillraceException failure) {
+if (!(failure.getCause() instanceof StillConnectingException silent)) { return FailureReporter.explanation(failure); }
+return accepting != null && silent.addresses().contains(accepting) ? "cannot connect to " + accepting + ": it accepts connections, but does not answer" : String.valueOf(silent.getMessage());
+}
+
+/** What to do if no broker answers at these addresses. */
   public static String hint(String addresses) {
     return "Is a node running at "
         + addresses

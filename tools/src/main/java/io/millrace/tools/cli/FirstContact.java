@@ -32,11 +32,11 @@ final class FirstContact {
   private record Outcome(String address, @Nullable String failure) {}
 
   /**
-   * Returns as soon as one address accepts a connection.
+   * Returns the first address that accepts a connection.
    *
    * @throws CommandFailure if none does: at once if all refuse, otherwise after the timeout
    */
-  static void require(List<String> addresses, int timeoutMs, PrintWriter err) {
+  static String require(List<String> addresses, int timeoutMs, PrintWriter err) {
     BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
     for (String address : addresses) {
       String host = ClientConfig.hostOf(address);
@@ -62,8 +62,7 @@ final class FirstContact {
         }
         told = true;
         err.println(notice(String.join(",", addresses), timeoutMs));
-      } else if (outcome.failure() == null) {
-        return;
+      } else if (outcome.failure() == null) { return outcome.address();
       } else {
         failures.add(outcome.address() + ": " + outcome.failure());
       }
