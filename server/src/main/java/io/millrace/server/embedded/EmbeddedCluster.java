@@ -1,5 +1,8 @@
 package io.millrace.server.embedded;
 
+import java.util.function.IntFunction;
+import java.util.function.Function;
+import io.millrace.api.Internal;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
@@ -23,24 +26,26 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes in this process, with the ids 1 to n, on free loopback ports. All are brokers and voters.
+ * Nodes in this process, with the ids 1 to n, on free loopback ports. By default, all are brokers and voters.
  * The test kit and Millrace's own tests use it. Thread-safe.
  */
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int START_SECONDS = 120;
   private static final int PORT_ATTEMPTS = 3;
 
-  private final List<NodeConfig> configs;
-  private final NodeEnvironment environment;
+  private final int size; private final IntFunction<NodeConfig> configs; private final IntFunction<NodeEnvironment> environments;
   private final Map<Integer, Node> running = new ConcurrentHashMap<>();
   private boolean closed;
 
-  private EmbeddedCluster(List<NodeConfig> configs, NodeEnvironment environment) {
-    this.configs = configs;
-    this.environment = environment;
-  }
+  private EmbeddedCluster(int size, IntFunction<NodeConfig> configs, IntFunction<NodeEnvironment> environments) {
+this.size = size; this.configs = configs; this.environments = environments; }
 
-  /** The settings of a new cluster, for callers that change them and start each node themselves. */
+/** A cluster for {@link #launch}. Each start of a node asks for its settings and environment. */
+@Internal
+public static EmbeddedCluster stopped(int size, IntFunction<Properties> settings, IntFunction<NodeEnvironment> environments) {
+return new EmbeddedCluster(size, id -> NodeConfig.from(settings.apply(id)), environments); }
+
+/** The settings of a new cluster, for callers that change them and start each node themselves. */
   public static List<Properties> plan(Path directory, int nodes) {
     List<Integer> ports = FreePorts.find(2 * nodes);
     return plan(directory, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
@@ -97,7 +102,8 @@ public final class EmbeddedCluster implements AutoCloseable {
       Path home = attempt == 1 ? directory : directory.resolve("attempt-" + attempt);
       List<Properties> plan = plan(home, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
       plan.forEach(node -> node.putAll(settings));
-      var cluster = new EmbeddedCluster(plan.stream().map(NodeConfig::from).toList(), environment);
+      List<NodeConfig> configs = plan.stream().map(NodeConfig::from).toList();
+var cluster = new EmbeddedCluster(nodes, id -> configs.get(id - 1), id -> environment);
       try {
         cluster.restart(cluster.ids());
         return cluster;
@@ -115,20 +121,23 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   public List<Integer> ids() {
-    return IntStream.rangeClosed(1, configs.size()).boxed().toList();
+    return IntStream.rangeClosed(1, size).boxed().toList();
   }
 
   public List<Node> running() {
     return List.copyOf(running.values());
   }
 
-  public boolean isRunning(int id) {
-    return running.containsKey(config(id).quorum().nodeId());
+  @Internal
+public List<Integer> runningIds() { return ids().stream().filter(this::isRunning).toList(); }
+
+public boolean isRunning(int id) {
+    return running.containsKey(known(id));
   }
 
   /** A node that is running. */
   public Node node(int id) {
-    Node node = running.get(config(id).quorum().nodeId());
+    Node node = running.get(known(id));
     if (node == null) {
       throw new IllegalStateException("node " + id + " is not running");
     }
@@ -137,30 +146,33 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Where clients connect to a node, whether it is running or not. */
   public String address(int id) {
-    return "localhost:" + config(id).listeners().client().get(0).port();
+    return "localhost:" + configs.apply(known(id)).listeners().client().get(0).port();
   }
 
-  public synchronized void stop(int id) {
-    Node node = node(id);
-    running.remove(id);
-    node.stop().join();
-  }
+  public synchronized void stop(int id) { stopTogether(List.of(id)); }
 
-  public synchronized void kill(int id) {
-    Node node = node(id);
-    running.remove(id);
-    node.kill().join();
-  }
+public synchronized void kill(int id) { killTogether(List.of(id)); }
 
-  /** Stops those of these nodes that run, then starts them all with their ports and data. */
+@Internal
+public synchronized void stopTogether(List<Integer> ids) { end(ids, Node::stop); }
+
+@Internal
+public synchronized void killTogether(List<Integer> ids) { end(ids, Node::kill); }
+
+private void end(List<Integer> ids, Function<Node, CompletableFuture<?>> how) {
+List<Node> nodes = ids.stream().map(this::node).toList();
+ids.forEach(running::remove);
+CompletableFuture.allOf(nodes.stream().map(how).toArray(CompletableFuture<?>[]::new)).join(); }
+
+/** Stops those of these nodes that run, then starts them all with their ports and data. */
   public synchronized void restart(List<Integer> ids) {
     if (closed) {
       throw new IllegalStateException("the cluster is closed");
     }
-    List<NodeConfig> wanted = ids.stream().distinct().map(this::config).toList();
+    List<Integer> wanted = ids.stream().distinct().map(this::known).toList();
     List<Integer> leftOut =
         ids().stream().filter(id -> !isRunning(id) && !ids.contains(id)).toList();
-    if (2 * leftOut.size() >= configs.size()) {
+    if (2 * leftOut.size() >= size) {
       throw new IllegalStateException(
           "nodes "
               + ids
@@ -168,19 +180,21 @@ public final class EmbeddedCluster implements AutoCloseable {
               + leftOut);
     }
     ids.stream().filter(this::isRunning).forEach(this::stop);
-    List<Start> starts = wanted.stream().map(config -> new Start(config, environment)).toList();
-    try {
+    launch(wanted); }
+
+/** Starts nodes that are not running, and waits until they are ready. */
+@Internal
+public synchronized void launch(List<Integer> ids) {
+List<Start> starts = ids.stream().map(id -> new Start(configs.apply(id), environments.apply(id))).toList();
+try {
       awaitReady(starts);
     } catch (NodeStartException e) {
       starts.forEach(Start::undo);
       throw e;
     }
-    starts.stream()
-        .map(start -> start.node.join())
-        .forEach(node -> running.put(node.config().quorum().nodeId(), node));
-  }
+    for (int i = 0; i < ids.size(); i++) { running.put(ids.get(i), starts.get(i).node.join()); } }
 
-  private static void awaitReady(List<Start> starts) {
+private static void awaitReady(List<Start> starts) {
     var ready =
         CompletableFuture.allOf(
             starts.stream().map(start -> start.node).toArray(CompletableFuture<?>[]::new));
@@ -211,23 +225,20 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  private NodeConfig config(int id) {
-    if (id < 1 || id > configs.size()) {
+  private int known(int id) {
+    if (id < 1 || id > size) {
       throw new IllegalArgumentException("there is no node " + id + ", the ids are " + ids());
     }
-    return configs.get(id - 1);
+    return id;
   }
 
   /** Kills the nodes, because no other node is left to take over their partitions. */
   @Override
   public synchronized void close() {
     closed = true;
-    var ends = running().stream().map(Node::kill).toArray(CompletableFuture<?>[]::new);
-    running.clear();
-    CompletableFuture.allOf(ends).join();
-  }
+    killTogether(runningIds()); }
 
-  /** The start of one node. */
+/** The start of one node. */
   private static final class Start implements NodeProgress {
     private final CompletableFuture<Void> undone = new CompletableFuture<>();
     private final CompletableFuture<Node> node;

@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import java.util.stream.IntStream;
 import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +44,8 @@ final class CommandCluster implements AutoCloseable {
   private final Path directory;
   private final List<Properties> plan;
   private final Map<Integer, ShiftedClock> clocks = new HashMap<>();
-  private final Map<Integer, Node> running = new TreeMap<>();
+  private final EmbeddedCluster cluster;
+private NodeEnvironment environment = NodeEnvironment.embedded();
 
   CommandCluster(Path directory, int nodes, Map<String, String> settings) {
     this(directory, nodes, nodes, settings);
@@ -64,6 +66,7 @@ final class CommandCluster implements AutoCloseable {
       node.setProperty("slow.broker.detection.enable", "false");
       node.putAll(settings);
     }
+cluster = EmbeddedCluster.stopped(nodes, id -> plan.get(id - 1), id -> environment.withClock(clock(id)));
   }
 
   ShiftedClock clock(int id) {
@@ -81,34 +84,23 @@ final class CommandCluster implements AutoCloseable {
   }
 
   void start(NodeEnvironment environment, int... ids) {
-    Map<Integer, CompletableFuture<Node>> starts = new TreeMap<>();
-    for (int id : ids) {
-      starts.put(
-          id,
-          Node.start(
-              NodeConfig.from(plan.get(id - 1)),
-              NodeProgress.SILENT,
-              environment.withClock(clock(id))));
-    }
-    starts.forEach((id, start) -> running.put(id, start.orTimeout(2, TimeUnit.MINUTES).join()));
-  }
+this.environment = environment; cluster.launch(IntStream.of(ids).boxed().toList());
+}
 
   void kill(int... ids) {
-    for (int id : ids) {
-      Objects.requireNonNull(running.remove(id)).kill().join();
-    }
-  }
+IntStream.of(ids).forEach(cluster::kill);
+}
 
   String bootstrap() {
-    return "localhost:" + running.values().iterator().next().port();
-  }
+return "localhost:" + cluster.node(cluster.runningIds().get(0)).port();
+}
 
   MetadataImage image(int id) {
-    return Objects.requireNonNull(running.get(id)).image();
+    return cluster.node(id).image();
   }
 
   String schemaRegistryUrl(int id) {
-    return Objects.requireNonNull(running.get(id)).schemaRegistryUrl().orElseThrow();
+    return cluster.node(id).schemaRegistryUrl().orElseThrow();
   }
 
   CommandNode.Ended run(String command) {
@@ -153,6 +145,6 @@ Await.awaitTrue(what, Duration.ofSeconds(90), condition::getAsBoolean);
 
   @Override
   public void close() {
-    running.values().forEach(node -> node.kill().join());
-  }
+cluster.close();
+}
 }

@@ -57,8 +57,7 @@ final class WatchedCluster implements AutoCloseable {
   final Producer<String, String> producer;
 
   private final List<Integer> ports = FreePorts.find(12);
-  private final List<Properties> plan;
-  private final Map<Integer, Node> nodes = new TreeMap<>();
+  private final EmbeddedCluster nodes;
   private final Map<Integer, NodeContext> contexts = new ConcurrentHashMap<>();
 
   WatchedCluster(Path directory) throws IOException {
@@ -67,7 +66,7 @@ final class WatchedCluster implements AutoCloseable {
         Stream.of(ADMIN, OPERATOR, DEVELOPER)
             .map(name -> InitialUser.withPassword(name, PASSWORD).text())
             .collect(Collectors.joining(","));
-    plan = EmbeddedCluster.plan(directory, ports.subList(0, 3), ports.subList(3, 6));
+    List<Properties> plan = EmbeddedCluster.plan(directory, ports.subList(0, 3), ports.subList(3, 6));
     for (int i = 0; i < plan.size(); i++) {
       Properties node = plan.get(i);
       node.put(
@@ -82,7 +81,8 @@ final class WatchedCluster implements AutoCloseable {
       node.put("transaction.state.log.num.partitions", "1");
       node.put("share.coordinator.state.topic.num.partitions", "1");
     }
-    start(1, 2, 3);
+    nodes = EmbeddedCluster.stopped(3, id -> plan.get(id - 1), this::environment);
+start(1, 2, 3);
     admin = Admin.builder().bootstrapServers(address()).build();
     producer = producerBuilder().build();
     run("acls add --user " + OPERATOR + " --cluster --operation Describe");
@@ -90,17 +90,8 @@ final class WatchedCluster implements AutoCloseable {
   }
 
   void start(Integer... ids) {
-    var starts =
-        Stream.of(ids)
-            .map(
-                id ->
-                    Node.start(
-                        NodeConfig.from(plan.get(id - 1)), NodeProgress.SILENT, environment(id)))
-            .toList();
-    starts.stream()
-        .map(CompletableFuture::join)
-        .forEach(node -> nodes.put(node.config().quorum().nodeId(), node));
-  }
+nodes.launch(List.of(ids));
+}
 
   private NodeEnvironment environment(int id) {
     List<NodeExtension> extensions = new ArrayList<>(NodeEnvironment.ofProcess().extensions());
@@ -121,15 +112,15 @@ final class WatchedCluster implements AutoCloseable {
   }
 
   void kill(Integer... ids) {
-    Stream.of(ids).map(id -> nodes.remove(id).kill()).toList().forEach(CompletableFuture::join);
-  }
+nodes.killTogether(List.of(ids));
+}
 
   Node node(int id) {
-    return nodes.get(id);
+    return nodes.node(id);
   }
 
-  Set<Integer> running() {
-    return nodes.keySet();
+  List<Integer> running() {
+    return nodes.runningIds();
   }
 
   NodeContext context(int id) {
@@ -171,6 +162,6 @@ final class WatchedCluster implements AutoCloseable {
   public void close() {
     producer.close(Duration.ZERO);
     admin.close(Duration.ZERO);
-    kill(running().toArray(Integer[]::new));
+    nodes.close();
   }
 }

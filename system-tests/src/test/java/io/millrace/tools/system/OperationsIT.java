@@ -343,7 +343,7 @@ class OperationsIT extends SharedCluster {
   /** Waits until all live brokers have this level in their answer to ApiVersions. */
   private void awaitGroupVersion(int level) {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(1)))) {
-      for (int id : nodes.keySet()) {
+      for (int id : nodes.runningIds()) {
         DescribeFeaturesOptions broker = new DescribeFeaturesOptions().nodeId(id);
         Await.until(
             "broker " + id + " has group.version " + level,

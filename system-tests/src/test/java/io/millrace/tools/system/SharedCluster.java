@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.server.NodeEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.FreePorts;
@@ -33,7 +34,7 @@ abstract class SharedCluster {
 
   Path directory = Path.of("");
   final List<Integer> ports = new ArrayList<>(FreePorts.find(7));
-  final Map<Integer, Node> nodes = new HashMap<>();
+  final EmbeddedCluster nodes = EmbeddedCluster.stopped(4, this::properties, id -> NodeEnvironment.ofProcess());
 
   @BeforeAll
   void useDirectory(@TempDir Path temporary) {
@@ -42,23 +43,16 @@ abstract class SharedCluster {
 
   @AfterAll
   void stopCluster() {
-    stop(nodes.keySet().toArray(Integer[]::new));
-  }
+nodes.stopTogether(nodes.runningIds());
+}
 
   void start(Integer... ids) {
-    Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
-    for (int id : ids) {
-      starting.put(id, Node.start(NodeConfig.from(properties(id))));
-    }
-    starting.forEach((id, node) -> nodes.put(id, node.join()));
-  }
+nodes.launch(List.of(ids));
+}
 
   void stop(Integer... ids) {
-    Stream.of(ids)
-        .map(id -> Objects.requireNonNull(nodes.remove(id)).stop())
-        .toList()
-        .forEach(CompletableFuture::join);
-  }
+nodes.stopTogether(List.of(ids));
+}
 
   Properties properties(int id) {
     Properties properties =
