@@ -84,18 +84,10 @@ class ClusterTest {
   }
 
   private void awaitPartition(Predicate<PartitionImage> condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (true) {
-      PartitionImage now = partition();
-      if (now != null && condition.test(now)) {
-        return;
-      }
-      assertThat(System.nanoTime()).as("partition is %s", now).isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-    }
-  }
+    try { Await.awaitTrue("the partition's state", Duration.ofSeconds(30), () -> { PartitionImage now = partition(); return now != null && condition.test(now); });
+} catch (AssertionError e) { throw new AssertionError(e.getMessage() + "; it is " + partition(), e); } }
 
-  private void createTopic() throws Exception {
+private void createTopic() throws Exception {
     try (Admin admin = Admin.create(client())) {
       admin
           .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))

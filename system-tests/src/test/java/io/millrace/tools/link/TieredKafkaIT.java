@@ -1,5 +1,6 @@
 package io.millrace.tools.link;
 
+import io.millrace.testing.Await;
 import static io.millrace.tools.link.Site.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +8,6 @@ import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
-import io.millrace.tools.system.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +63,7 @@ class TieredKafkaIT {
                 .configs(Map.of("remote.storage.enable", "true", "local.retention.ms", "1000")));
         fillTheStore(source, 0);
         succeed(target, "link create old --from " + kafka.address());
-        Await.until(
+        Await.arrival(
             "the first records", PATIENCE, () -> target.ends(TOPIC).equals(source.ends(TOPIC)));
 
         // The new leaders must find the last copied batch, and those after it, in the store.
@@ -77,7 +77,7 @@ class TieredKafkaIT {
         nodes.restart(List.of(leader));
         source.write(TOPIC, 200, 300);
         source.write("keys", 200, 300);
-        Await.until(
+        Await.arrival(
             "the last keys", PATIENCE, () -> target.ends("keys").equals(source.ends("keys")));
         target.verifyAfterAKill("old --topics keys");
         succeed(target, "link promote old --yes");

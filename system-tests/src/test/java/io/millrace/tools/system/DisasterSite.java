@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.QuorumStatus;
@@ -145,7 +146,7 @@ final class DisasterSite implements AutoCloseable {
         new KafkaConsumer<>(client(via), new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(new TopicPartition(topic, 0)));
       consumer.seekToBeginning(List.of());
-      Await.until(
+      Await.arrival(
           "the records of " + topic,
           PATIENCE,
           () -> {

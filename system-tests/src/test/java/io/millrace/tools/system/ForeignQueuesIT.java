@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Producer;
@@ -84,7 +85,7 @@ class ForeignQueuesIT {
             }
             return !outcomes(first).isEmpty() && !outcomes(second).isEmpty();
           });
-      Await.until(
+      Await.arrival(
           "all messages are settled",
           Duration.ofMinutes(1),
           () -> outcomes(first, second).size() >= expected.size());
@@ -106,7 +107,7 @@ class ForeignQueuesIT {
 
     Process program = run(source, output);
     try {
-      Await.until(
+      Await.arrival(
           "the program has printed " + greeting,
           Duration.ofMinutes(1),
           () -> Files.readAllLines(output).contains(greeting));

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.tools.system.MemberEvent.Kind;
@@ -107,15 +108,18 @@ final class GroupLedger implements Consumer<MemberEvent> {
 
   /** Waits until the members together have read every partition up to these ends. */
   void awaitRead(Map<TopicPartition, Long> ends, Duration limit) {
-    await("all is read up to " + ends, limit, all -> reach(Kind.READ).equals(ends));
-  }
+awaitReach(Kind.READ, ends, limit);
+}
 
   /** Waits until what members committed has reached these ends. */
   void awaitCommitted(Map<TopicPartition, Long> ends, Duration limit) {
-    await("all is committed up to " + ends, limit, all -> reach(Kind.COMMITTED).equals(ends));
-  }
+awaitReach(Kind.COMMITTED, ends, limit);
+}
 
-  /** The highest offset read or committed per partition. */
+  private void awaitReach(Kind kind, Map<TopicPartition, Long> ends, Duration limit) {
+Await.eventually(limit, () -> assertThat(reach(kind)).as(() -> kind + "\n" + tail()).isEqualTo(ends)); }
+
+/** The highest offset read or committed per partition. */
   Map<TopicPartition, Long> reach(Kind kind) {
     Map<TopicPartition, Long> reach = new HashMap<>();
     for (MemberEvent event : events) {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -97,7 +98,7 @@ class LinkUpgradeIT {
     }
     var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1));
     there.alterGroupOffsets(topic, offsets).values().forEach(commit -> commit.join());
-    Await.until(
+    Await.arrival(
         "the copy of " + topic,
         Duration.ofMinutes(2),
         () -> {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.record.RecordBatch;
@@ -26,7 +27,7 @@ final class ReplicaFiles {
   static void assertSame(ProcessCluster cluster, String topic, int partitions) {
     for (int partition = 0; partition < partitions; partition++) {
       String name = topic + "-" + partition;
-      Await.until(
+      Await.arrival(
           "replicas of " + name + " are alike",
           Duration.ofSeconds(20),
           () -> {

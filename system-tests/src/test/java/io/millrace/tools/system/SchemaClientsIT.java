@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -166,7 +167,7 @@ class SchemaClientsIT {
             settings(cluster), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(List.of(ORDERS));
       consumer.seek(ORDERS, 0);
-      Await.until(
+      Await.arrival(
           "all orders are read",
           PATIENCE,
           () -> {

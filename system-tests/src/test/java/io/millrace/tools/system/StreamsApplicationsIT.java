@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -193,7 +194,7 @@ class StreamsApplicationsIT {
         id,
         counter,
         Map.of("group.protocol", protocol, "num.stream.threads", 2, "heartbeat.interval.ms", 200));
-    Await.until("the count", LIMIT, () -> total.get() >= 2 * RECORDS);
+    Await.arrival("the count", LIMIT, () -> total.get() >= 2 * RECORDS);
     awaitOutput("describe " + id, "(?s)running +\\w+ +1 +4 +0 .*127.0.0.1 +2 ");
     return total.get();
   }

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -150,7 +151,7 @@ class StreamsGroupIT {
           IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition("totals", i)).toList();
       consumer.assign(all);
       consumer.seekToBeginning(all);
-      Await.until(
+      Await.arrival(
           "totals of " + each,
           Duration.ofSeconds(90),
           () -> {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,7 +164,7 @@ class TransactionsIT {
     try (KafkaConsumer<String, String> consumer = consumer(topic)) {
       Set<TopicPartition> all = consumer.assignment();
       consumer.seekToBeginning(all);
-      Await.until(
+      Await.arrival(
           "the end of " + topic,
           Duration.ofSeconds(15),
           () -> {
