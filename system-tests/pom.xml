@@ -152,7 +152,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- A five-year-old Java client, for KafkaClientsIT. Not on our class path. -->
+          <!-- A five-year-old Java client, for ClientsIT. Not on our class path. -->
           <execution>
             <id>old-kafka-clients</id>
             <phase>pre-integration-test</phase>

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -17,20 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Apache's Java client, the current version and a five-year-old one, each in a separate process.
  */
-class KafkaClientsIT {
+abstract class KafkaClientsCases {
 
   @TempDir private static Path directory;
-  private static ProcessCluster cluster;
+  
 
-  @BeforeAll
-  static void startCluster() throws IOException {
-    cluster = ProcessCluster.start(directory, 3);
-  }
+  
 
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
-  }
+  
 
   @Test
   void currentClient_roundTrips() throws Exception {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.TablesIT.shop;
 import static io.millrace.tools.system.ConnectedDatabase.assertOk;
 import static io.millrace.tools.system.ConnectedDatabase.assertRefused;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -30,20 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connectors for PostgreSQL under kills, bad records and lost slots. */
 @Timeout(600)
-@Tag("thorough")
-@Tag("connect")
-class TableFaultsIT {
+abstract class TableFaultsCases {
   private static final String QUICK =
       "--rows --wait-s 0 --set heartbeat.interval.ms=200 --set status.update.interval.ms=200";
 
-  @AutoClose private static ConnectedDatabase shop;
+  
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    shop = new ConnectedDatabase(directory);
-    shop.worker.ok("connect install postgres jdbc file");
-    shop.startWorker();
-  }
+  
 
   @AfterEach
   void deleteConnectors() throws IOException {
@@ -113,12 +107,12 @@ class TableFaultsIT {
       assertOk(shop.source("blocked", "blocked", "--wait-s 0"));
 
       shop.worker.awaitFailure("waits for older transactions");
-      shop.await(TableFaultsIT::isAStallReported, true);
+      shop.await(TableFaultsCases::isAStallReported, true);
     }
 
     shop.awaitSnapshot("blocked");
     shop.await(() -> shop.worker.run("connectors list").code(), ExitCode.OK);
-    shop.await(TableFaultsIT::isAStallReported, false);
+    shop.await(TableFaultsCases::isAStallReported, false);
   }
 
   private static boolean isAStallReported() {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.ClientsIT.cluster;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -40,30 +41,23 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Groups of unmodified kafka-clients, the current version and a five-year-old one, under either
  * protocol. The tests mostly wait for sessions and heartbeats, so they run concurrently.
  */
-@Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("try") // members are only kept open, and some are closed early
 @Tag("thorough")
-class GroupsIT {
+abstract class GroupsCases {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Twice the wait limit, so that a session timeout cannot satisfy a wait in a test. */
-  private static final String SESSION_MS = "60000";
+  static final String SESSION_MS = "60000";
 
   @TempDir private static Path directory;
-  private static ProcessCluster cluster;
+  
 
-  @BeforeAll
-  static void startCluster() throws IOException {
-    cluster =
-        GroupClusters.start(directory, 3, Map.of("group.consumer.session.timeout.ms", SESSION_MS, "transaction.state.log.num.partitions", "1"));
-  }
+  
 
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
-  }
+  
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @CsvSource({
     "classic, range",
@@ -104,6 +98,7 @@ class GroupsIT {
     Await.until("the group is empty", LIMIT, () -> state(group) == GroupState.EMPTY);
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"range", "cooperative-sticky"})
   void oldClients_shareTheTopicWithEachOtherAndWithCurrentClients(String assignor)
@@ -139,6 +134,7 @@ class GroupsIT {
     assertThat(GroupClusters.committed(cluster, group)).isEqualTo(ends);
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @Test
   void membersOfBothProtocols_shareOneGroup() throws Exception {
     String group = "both";
@@ -169,6 +165,7 @@ class GroupsIT {
     assertThat(GroupClusters.committed(cluster, group)).isEqualTo(ends);
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
   void staticMemberThatReturnsInTime_keepsItsPartitionsWithoutAffectingOthers(String protocol)
@@ -196,6 +193,7 @@ class GroupsIT {
     ledger.verify();
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
   void memberThatIsKilled_isReplacedBeforeItsSessionEnds(String protocol) throws Exception {
@@ -227,6 +225,7 @@ class GroupsIT {
     ledger.verify();
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @Test
   void secondMemberWithTheSameInstanceId_fencesTheFirst() throws Exception {
     String group = "fenced-instance";
@@ -254,6 +253,7 @@ class GroupsIT {
     }
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @Test
   void clientSidePattern_matchesTopicsCreatedLater() throws Exception {
     String group = "pattern-client";
@@ -275,6 +275,7 @@ class GroupsIT {
     ledger.verify();
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @Test
   void brokerSidePattern_matchesTopicsCreatedLater() throws Exception {
     String group = "pattern-broker";
@@ -298,6 +299,7 @@ class GroupsIT {
     ledger.verify();
   }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
   void readCommitted_skipsAbortedRecords_andWaitsForAnOpenTransaction(String protocol) throws Exception {
@@ -329,6 +331,7 @@ assertThat(nextValues(consumer)).containsExactly("open");
 }
 }
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
   void addedPartitions_areAssigned(String protocol) throws Exception {

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.tools.system.ForeignClient.Place;
@@ -21,26 +22,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Groups of clients in other languages: librdkafka (kcat, confluent-kafka), kafka-python, kafkajs.
  */
-@Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("try") // members are only kept open, and some are closed early
 @Tag("thorough")
-class ForeignGroupsIT {
+abstract class ForeignGroupsCases {
 
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
   @TempDir private static Path directory;
-  private static ProcessCluster cluster;
+  
 
-  @BeforeAll
-  static void startCluster() throws IOException {
-    cluster = GroupClusters.start(directory, 3);
-  }
+  
 
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
-  }
+  
 
+  @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @CsvSource({
     "KCAT, range",

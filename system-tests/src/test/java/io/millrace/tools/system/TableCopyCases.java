@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.TablesIT.shop;
 import static io.millrace.tools.system.ConnectedDatabase.assertOk;
 import static io.millrace.tools.system.ConnectedDatabase.assertRefused;
 import static java.util.stream.Collectors.joining;
@@ -34,9 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Goes through the lists in docs/reference/table-copies.md: a copy equals its table, or is refused.
  */
 @Timeout(600)
-@Tag("thorough")
-@Tag("connect")
-class TableCopyIT {
+abstract class TableCopyCases {
   private static final String PLAIN = "(id int PRIMARY KEY, v text)";
   private static final String COPY = "--key id --deletes ";
   private static final String NUMBERS = " FROM generate_series(1, 1500) n)";
@@ -61,7 +60,7 @@ class TableCopyIT {
               Map.entry("path", "string_agg(point(random(), n)::text, ',')"),
               Map.entry("polygon", "string_agg(point(random(), n)::text, ',')")));
 
-  @AutoClose private static ConnectedDatabase shop;
+  
 
   /**
    * A table with the columns id and v.
@@ -117,11 +116,8 @@ class TableCopyIT {
   }
 
   @BeforeAll
-  static void copyAllTables(@TempDir Path directory) throws Exception {
-    shop = new ConnectedDatabase(directory);
-    shop.worker.ok("connect install postgres jdbc");
-    shop.startWorker();
-    shop.sql(ColumnTypes.DEFINITIONS);
+  static void copyAllTables() throws Exception {
+shop.sql(ColumnTypes.DEFINITIONS);
     shop.sql(
         """
         CREATE SCHEMA copies; CREATE SCHEMA sales; CREATE SCHEMA "my schema"; CREATE TYPE shape AS (id int, v text);

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,24 +25,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  * MILLRACE_REQUIRE_KCAT is set.
  */
 @Tag("thorough")
-class KcatIT {
+abstract class KcatCases {
 
-  @TempDir private static Path directory;
-  private static ProcessCluster cluster;
+  
+  
 
   @BeforeAll
-  static void startCluster() throws IOException {
+  static void requireKcat() {
     assumeTrue(
         kcatIsThere() || System.getenv("MILLRACE_REQUIRE_KCAT") != null, "no kcat on this machine");
-    cluster = ProcessCluster.start(directory, 3);
+    
   }
 
-  @AfterAll
-  static void stopCluster() {
-    if (cluster != null) {
-      cluster.close();
-    }
-  }
+  
 
   private static boolean kcatIsThere() {
     try {
