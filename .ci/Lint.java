@@ -25,7 +25,9 @@ final class Lint {
           + " -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true"
           + " -d target/lint/classes";
 
-  /** The arguments are a list of all files, a list of the changed ones, and Error Prone's option. */
+  /**
+   * The arguments are a list of all files, a list of the changed ones, and Error Prone's option.
+   */
   public static void main(String[] arguments) throws Exception {
     List<String> all = existingFiles(arguments[0]);
     Set<String> changed = Set.copyOf(existingFiles(arguments[1]));
@@ -87,7 +89,8 @@ final class Lint {
     options.addAll(List.of("-sourcepath", root));
     options.addAll(List.of("-cp", target.resolve("classes") + File.pathSeparator + libraries));
     options.addAll(files);
-    return ToolProvider.getSystemJavaCompiler().run(null, null, null, options.toArray(String[]::new))
+    return ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, options.toArray(String[]::new))
         == 0;
   }
 }

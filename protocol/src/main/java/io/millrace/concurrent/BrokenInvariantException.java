@@ -13,5 +13,7 @@ public final class BrokenInvariantException extends IllegalStateException {
     super(message);
   }
 
-public BrokenInvariantException(String message, Throwable cause) { super(message, cause); }
+  public BrokenInvariantException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

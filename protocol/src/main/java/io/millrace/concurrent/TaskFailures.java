@@ -97,8 +97,9 @@ public final class TaskFailures {
   }
 
   /**
-   * The one rule for which failures of a future are bugs. Futures also carry refusals and outages, some of them as IllegalArgumentException or
-   * IllegalStateException. So only the types that always mean a bug count here.
+   * The one rule for which failures of a future are bugs. Futures also carry refusals and outages,
+   * some of them as IllegalArgumentException or IllegalStateException. So only the types that
+   * always mean a bug count here.
    */
   public static boolean isBug(Throwable failure) {
     return BUGS.stream().anyMatch(type -> type.isInstance(failure)) && isFromOurCode(failure);

@@ -72,7 +72,8 @@ public final class Await {
   }
 
   /** The same, but exceptions of the tolerated type count as "not yet". */
-  public static void eventually(Duration limit, Class<? extends Throwable> tolerated, Assertions assertions) {
+  public static void eventually(
+      Duration limit, Class<? extends Throwable> tolerated, Assertions assertions) {
     poll(
         "the assertions hold",
         limit,
@@ -84,7 +85,8 @@ public final class Await {
         });
   }
 
-  private static void poll(String what, Duration limit, Pause pause, List<Class<?>> tolerated, Callable<Boolean> probe) {
+  private static void poll(
+      String what, Duration limit, Pause pause, List<Class<?>> tolerated, Callable<Boolean> probe) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (true) {
       long began = System.nanoTime();

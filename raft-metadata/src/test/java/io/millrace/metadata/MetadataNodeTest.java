@@ -1,7 +1,5 @@
 package io.millrace.metadata;
 
-import java.time.Duration;
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
@@ -23,7 +21,9 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.network.FreePorts;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,7 +34,6 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -266,8 +265,8 @@ class MetadataNodeTest {
   }
 
   private static void await(String what, BooleanSupplier condition) {
-Await.awaitTrue(what, Duration.ofSeconds(30), condition::getAsBoolean);
-}
+    Await.awaitTrue(what, Duration.ofSeconds(30), condition::getAsBoolean);
+  }
 
   private static List<VoterAddress> freePorts(int count) {
     List<VoterAddress> voters = new ArrayList<>();

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DeleteRecordsResult;
@@ -84,10 +83,20 @@ class ClusterTest {
   }
 
   private void awaitPartition(Predicate<PartitionImage> condition) {
-    try { Await.awaitTrue("the partition's state", Duration.ofSeconds(30), () -> { PartitionImage now = partition(); return now != null && condition.test(now); });
-} catch (AssertionError e) { throw new AssertionError(e.getMessage() + "; it is " + partition(), e); } }
+    try {
+      Await.awaitTrue(
+          "the partition's state",
+          Duration.ofSeconds(30),
+          () -> {
+            PartitionImage now = partition();
+            return now != null && condition.test(now);
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "; it is " + partition(), e);
+    }
+  }
 
-private void createTopic() throws Exception {
+  private void createTopic() throws Exception {
     try (Admin admin = Admin.create(client())) {
       admin
           .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))
@@ -158,8 +167,9 @@ private void createTopic() throws Exception {
     }
 
     void awaitAcknowledged(int count) {
-Await.awaitTrue(count + " acknowledgements", Duration.ofSeconds(60), () -> lastAcknowledged >= count);
-}
+      Await.awaitTrue(
+          count + " acknowledgements", Duration.ofSeconds(60), () -> lastAcknowledged >= count);
+    }
 
     List<Integer> end() throws InterruptedException {
       stop.set(true);

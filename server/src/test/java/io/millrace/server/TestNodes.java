@@ -1,18 +1,14 @@
 package io.millrace.server;
 
-import java.time.Duration;
-import io.millrace.testing.Await;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Nodes in this process, on ports that were free a moment ago. */
 final class TestNodes {
@@ -48,10 +44,10 @@ final class TestNodes {
 
   /** Repeats the assertions until they hold. The failure says what they saw last. */
   static void eventually(Runnable assertions) {
-Await.eventually(assertions::run);
-}
+    Await.eventually(assertions::run);
+  }
 
   static void awaitTrue(BooleanSupplier condition) {
-Await.awaitTrue(condition::getAsBoolean);
-}
+    Await.awaitTrue(condition::getAsBoolean);
+  }
 }

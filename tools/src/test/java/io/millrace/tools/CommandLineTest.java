@@ -295,17 +295,25 @@ class CommandLineTest {
   }
 
   @Test
-void silentBroker_isNamedIfTheCommandTimesOutBeforeItsConnection() throws IOException {
-try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-String address = "127.0.0.1:" + silent.getLocalPort();
+  void silentBroker_isNamedIfTheCommandTimesOutBeforeItsConnection() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      String address = "127.0.0.1:" + silent.getLocalPort();
 
-Ended ended = run("topics", "list", "-b", address, "--timeout-ms=2000", "-Xsocket.connection.setup.timeout.ms=60000");
+      Ended ended =
+          run(
+              "topics",
+              "list",
+              "-b",
+              address,
+              "--timeout-ms=2000",
+              "-Xsocket.connection.setup.timeout.ms=60000");
 
-assertThat(ended.code()).isEqualTo(ExitCode.UNREACHABLE);
-assertThat(ended.err()).contains(address + ": it accepts connections, but does not answer");
-}}
+      assertThat(ended.code()).isEqualTo(ExitCode.UNREACHABLE);
+      assertThat(ended.err()).contains(address + ": it accepts connections, but does not answer");
+    }
+  }
 
-/** The launcher looks for this question, and then uses another port. */
+  /** The launcher looks for this question, and then uses another port. */
   @Test
   void quickstartOnAPortInUse_asksWhatIsUsingIt() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {

@@ -106,7 +106,8 @@ public final class Attempts<T> {
         reason == null
             ? new MillraceException(
                 ErrorCode.REQUEST_TIMED_OUT,
-                operation + " was not answered within " + timeoutNanos / 1_000_000 + " ms", cluster.stillConnecting())
+                operation + " was not answered within " + timeoutNanos / 1_000_000 + " ms",
+                cluster.stillConnecting())
             : new MillraceException(
                 reason.error(),
                 operation

@@ -1,6 +1,5 @@
 package io.millrace.client.cluster;
 
-import io.millrace.client.network.StillConnectingException;
 import io.millrace.api.Internal;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ClientConfig;
@@ -10,6 +9,7 @@ import io.millrace.client.network.BrokerLinks;
 import io.millrace.client.network.BrokerPool;
 import io.millrace.client.network.Failures;
 import io.millrace.client.network.LinkUse;
+import io.millrace.client.network.StillConnectingException;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
@@ -384,9 +384,11 @@ public final class ClusterClient {
         timeoutNanos);
   }
 
-  @Nullable StillConnectingException stillConnecting() { return pool.stillConnecting(); }
+  @Nullable StillConnectingException stillConnecting() {
+    return pool.stillConnecting();
+  }
 
-/** Whether {@link #close} was called. */
+  /** Whether {@link #close} was called. */
   public boolean isClosed() {
     return closed;
   }

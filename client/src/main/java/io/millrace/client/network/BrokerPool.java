@@ -60,13 +60,20 @@ public final class BrokerPool {
   }
 
   /** Explains a timeout if all connections are still being opened; otherwise null. */
-@Internal
-public @Nullable StillConnectingException stillConnecting() {
-if (slots.isEmpty() || !slots.values().stream().allMatch(slot -> slot.connecting)) { return null; }
-return new StillConnectingException(slots.keySet().stream().map(key -> key.host() + ":" + key.port()).distinct().sorted().toList());
-}
+  @Internal
+  public @Nullable StillConnectingException stillConnecting() {
+    if (slots.isEmpty() || !slots.values().stream().allMatch(slot -> slot.connecting)) {
+      return null;
+    }
+    return new StillConnectingException(
+        slots.keySet().stream()
+            .map(key -> key.host() + ":" + key.port())
+            .distinct()
+            .sorted()
+            .toList());
+  }
 
-/** Sends a request to the broker, and connects first if necessary. */
+  /** Sends a request to the broker, and connects first if necessary. */
   public CompletableFuture<ResponseMessage> send(
       BrokerInfo broker, LinkUse use, RequestMessage request, long timeoutNanos) {
     return send(broker, use, request, Short.MAX_VALUE, timeoutNanos);

@@ -1,7 +1,5 @@
 package io.millrace.console;
 
-import java.time.Duration;
-import io.millrace.testing.Await;
 import io.millrace.link.LinkExtension;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.server.Node;
@@ -10,6 +8,7 @@ import io.millrace.server.NodeEnvironment;
 import io.millrace.server.NodeExtension;
 import io.millrace.server.NodeProgress;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
@@ -17,6 +16,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -155,8 +154,8 @@ public final class HttpNodes implements AutoCloseable {
 
   /** Repeats assertions until they hold, also while a node refuses connections. */
   public static void eventually(Runnable assertions) {
-Await.eventually(Duration.ofSeconds(90), UncheckedIOException.class, assertions::run);
-}
+    Await.eventually(Duration.ofSeconds(90), UncheckedIOException.class, assertions::run);
+  }
 
   @Override
   public void close() {

@@ -1,6 +1,5 @@
 package io.millrace.link;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -28,6 +27,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ShiftedClock;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +90,8 @@ final class Site implements AutoCloseable {
   }
 
   static void eventually(Runnable check) {
-Await.eventually(PATIENCE, RuntimeException.class, check::run);
-}
+    Await.eventually(PATIENCE, RuntimeException.class, check::run);
+  }
 
   static <T> T await(@Nullable CompletableFuture<T> call) {
     return Objects.requireNonNull(call).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();

@@ -1,20 +1,16 @@
 package io.millrace.registry;
 
-import java.time.Duration;
-import io.millrace.testing.Await;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.client.Admin;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.config.RegistryConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -60,6 +56,6 @@ final class Nodes {
   }
 
   static void await(BooleanSupplier condition) {
-Await.awaitTrue("a condition", Duration.ofMinutes(2), condition::getAsBoolean);
-}
+    Await.awaitTrue("a condition", Duration.ofMinutes(2), condition::getAsBoolean);
+  }
 }

@@ -1,7 +1,7 @@
 package io.millrace.log.compact;
 
-import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.api.Internal;
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.log.AbortedRecords;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.compact.CompactionRules.Piece;

@@ -1,7 +1,7 @@
 package io.millrace.log.segment;
 
-import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.api.Internal;
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;

@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.concurrent.BrokenInvariantException;
 import com.google.protobuf.ByteString;
+import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;

@@ -1,7 +1,7 @@
 package io.millrace.metadata.request;
 
-import io.millrace.concurrent.BrokenInvariantException;
 import com.google.protobuf.ByteString;
+import io.millrace.concurrent.BrokenInvariantException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

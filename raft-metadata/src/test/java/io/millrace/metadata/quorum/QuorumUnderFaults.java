@@ -1,11 +1,11 @@
 package io.millrace.metadata.quorum;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.protocol.Uuid;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,10 +209,19 @@ final class QuorumUnderFaults implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier condition) {
-try { Await.awaitTrue(what, PATIENCE, () -> { assertNoVoterStopped(); return condition.getAsBoolean(); });
-} catch (AssertionError e) { List<QuorumStatus> all = voters.running().stream().map(RatisQuorum::status).toList();
-throw new AssertionError(e.getMessage() + ": " + all, e); }
-}
+    try {
+      Await.awaitTrue(
+          what,
+          PATIENCE,
+          () -> {
+            assertNoVoterStopped();
+            return condition.getAsBoolean();
+          });
+    } catch (AssertionError e) {
+      List<QuorumStatus> all = voters.running().stream().map(RatisQuorum::status).toList();
+      throw new AssertionError(e.getMessage() + ": " + all, e);
+    }
+  }
 
   @Override
   public void close() {

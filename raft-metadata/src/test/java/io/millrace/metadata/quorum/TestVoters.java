@@ -1,6 +1,5 @@
 package io.millrace.metadata.quorum;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -27,6 +26,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.storage.DurableFiles;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -45,7 +45,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -267,8 +266,8 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   }
 
   static void await(String what, BooleanSupplier condition) {
-Await.awaitTrue(what, PATIENCE, condition::getAsBoolean);
-}
+    Await.awaitTrue(what, PATIENCE, condition::getAsBoolean);
+  }
 
   @Override
   public CompletableFuture<VoterStatus> probe(VoterAddress voter) {

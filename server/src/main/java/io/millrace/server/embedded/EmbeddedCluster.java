@@ -1,7 +1,5 @@
 package io.millrace.server.embedded;
 
-import java.util.function.IntFunction;
-import java.util.function.Function;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.protocol.network.FreePorts;
@@ -21,31 +19,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes in this process, with the ids 1 to n, on free loopback ports. By default, all are brokers and voters.
- * The test kit and Millrace's own tests use it. Thread-safe.
+ * Nodes in this process, with the ids 1 to n, on free loopback ports. By default, all are brokers
+ * and voters. The test kit and Millrace's own tests use it. Thread-safe.
  */
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int START_SECONDS = 120;
   private static final int PORT_ATTEMPTS = 3;
 
-  private final int size; private final IntFunction<NodeConfig> configs; private final IntFunction<NodeEnvironment> environments;
+  private final int size;
+  private final IntFunction<NodeConfig> configs;
+  private final IntFunction<NodeEnvironment> environments;
   private final Map<Integer, Node> running = new ConcurrentHashMap<>();
   private boolean closed;
 
-  private EmbeddedCluster(int size, IntFunction<NodeConfig> configs, IntFunction<NodeEnvironment> environments) {
-this.size = size; this.configs = configs; this.environments = environments; }
+  private EmbeddedCluster(
+      int size, IntFunction<NodeConfig> configs, IntFunction<NodeEnvironment> environments) {
+    this.size = size;
+    this.configs = configs;
+    this.environments = environments;
+  }
 
-/** A cluster for {@link #launch}. Each start of a node asks for its settings and environment. */
-@Internal
-public static EmbeddedCluster stopped(int size, IntFunction<Properties> settings, IntFunction<NodeEnvironment> environments) {
-return new EmbeddedCluster(size, id -> NodeConfig.from(settings.apply(id)), environments); }
+  /** A cluster for {@link #launch}. Each start of a node asks for its settings and environment. */
+  @Internal
+  public static EmbeddedCluster stopped(
+      int size, IntFunction<Properties> settings, IntFunction<NodeEnvironment> environments) {
+    return new EmbeddedCluster(size, id -> NodeConfig.from(settings.apply(id)), environments);
+  }
 
-/** The settings of a new cluster, for callers that change them and start each node themselves. */
+  /** The settings of a new cluster, for callers that change them and start each node themselves. */
   public static List<Properties> plan(Path directory, int nodes) {
     List<Integer> ports = FreePorts.find(2 * nodes);
     return plan(directory, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
@@ -103,7 +111,7 @@ return new EmbeddedCluster(size, id -> NodeConfig.from(settings.apply(id)), envi
       List<Properties> plan = plan(home, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
       plan.forEach(node -> node.putAll(settings));
       List<NodeConfig> configs = plan.stream().map(NodeConfig::from).toList();
-var cluster = new EmbeddedCluster(nodes, id -> configs.get(id - 1), id -> environment);
+      var cluster = new EmbeddedCluster(nodes, id -> configs.get(id - 1), id -> environment);
       try {
         cluster.restart(cluster.ids());
         return cluster;
@@ -129,9 +137,11 @@ var cluster = new EmbeddedCluster(nodes, id -> configs.get(id - 1), id -> enviro
   }
 
   @Internal
-public List<Integer> runningIds() { return ids().stream().filter(this::isRunning).toList(); }
+  public List<Integer> runningIds() {
+    return ids().stream().filter(this::isRunning).toList();
+  }
 
-public boolean isRunning(int id) {
+  public boolean isRunning(int id) {
     return running.containsKey(known(id));
   }
 
@@ -149,22 +159,31 @@ public boolean isRunning(int id) {
     return "localhost:" + configs.apply(known(id)).listeners().client().get(0).port();
   }
 
-  public synchronized void stop(int id) { stopTogether(List.of(id)); }
+  public synchronized void stop(int id) {
+    stopTogether(List.of(id));
+  }
 
-public synchronized void kill(int id) { killTogether(List.of(id)); }
+  public synchronized void kill(int id) {
+    killTogether(List.of(id));
+  }
 
-@Internal
-public synchronized void stopTogether(List<Integer> ids) { end(ids, Node::stop); }
+  @Internal
+  public synchronized void stopTogether(List<Integer> ids) {
+    end(ids, Node::stop);
+  }
 
-@Internal
-public synchronized void killTogether(List<Integer> ids) { end(ids, Node::kill); }
+  @Internal
+  public synchronized void killTogether(List<Integer> ids) {
+    end(ids, Node::kill);
+  }
 
-private void end(List<Integer> ids, Function<Node, CompletableFuture<?>> how) {
-List<Node> nodes = ids.stream().map(this::node).toList();
-ids.forEach(running::remove);
-CompletableFuture.allOf(nodes.stream().map(how).toArray(CompletableFuture<?>[]::new)).join(); }
+  private void end(List<Integer> ids, Function<Node, CompletableFuture<?>> how) {
+    List<Node> nodes = ids.stream().map(this::node).toList();
+    ids.forEach(running::remove);
+    CompletableFuture.allOf(nodes.stream().map(how).toArray(CompletableFuture<?>[]::new)).join();
+  }
 
-/** Stops those of these nodes that run, then starts them all with their ports and data. */
+  /** Stops those of these nodes that run, then starts them all with their ports and data. */
   public synchronized void restart(List<Integer> ids) {
     if (closed) {
       throw new IllegalStateException("the cluster is closed");
@@ -180,21 +199,26 @@ CompletableFuture.allOf(nodes.stream().map(how).toArray(CompletableFuture<?>[]::
               + leftOut);
     }
     ids.stream().filter(this::isRunning).forEach(this::stop);
-    launch(wanted); }
+    launch(wanted);
+  }
 
-/** Starts nodes that are not running, and waits until they are ready. */
-@Internal
-public synchronized void launch(List<Integer> ids) {
-List<Start> starts = ids.stream().map(id -> new Start(configs.apply(id), environments.apply(id))).toList();
-try {
+  /** Starts nodes that are not running, and waits until they are ready. */
+  @Internal
+  public synchronized void launch(List<Integer> ids) {
+    List<Start> starts =
+        ids.stream().map(id -> new Start(configs.apply(id), environments.apply(id))).toList();
+    try {
       awaitReady(starts);
     } catch (NodeStartException e) {
       starts.forEach(Start::undo);
       throw e;
     }
-    for (int i = 0; i < ids.size(); i++) { running.put(ids.get(i), starts.get(i).node.join()); } }
+    for (int i = 0; i < ids.size(); i++) {
+      running.put(ids.get(i), starts.get(i).node.join());
+    }
+  }
 
-private static void awaitReady(List<Start> starts) {
+  private static void awaitReady(List<Start> starts) {
     var ready =
         CompletableFuture.allOf(
             starts.stream().map(start -> start.node).toArray(CompletableFuture<?>[]::new));
@@ -236,9 +260,10 @@ private static void awaitReady(List<Start> starts) {
   @Override
   public synchronized void close() {
     closed = true;
-    killTogether(runningIds()); }
+    killTogether(runningIds());
+  }
 
-/** The start of one node. */
+  /** The start of one node. */
   private static final class Start implements NodeProgress {
     private final CompletableFuture<Void> undone = new CompletableFuture<>();
     private final CompletableFuture<Node> node;

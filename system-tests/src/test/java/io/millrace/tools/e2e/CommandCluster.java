@@ -1,7 +1,5 @@
 package io.millrace.tools.e2e;
 
-import java.util.stream.IntStream;
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Consumer;
@@ -12,11 +10,9 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ShiftedClock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.network.FreePorts;
-import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
-import io.millrace.server.NodeProgress;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,11 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Real nodes in this process, each with a clock that the test can move, to run commands against.
@@ -45,7 +38,7 @@ final class CommandCluster implements AutoCloseable {
   private final List<Properties> plan;
   private final Map<Integer, ShiftedClock> clocks = new HashMap<>();
   private final EmbeddedCluster cluster;
-private NodeEnvironment environment = NodeEnvironment.embedded();
+  private NodeEnvironment environment = NodeEnvironment.embedded();
 
   CommandCluster(Path directory, int nodes, Map<String, String> settings) {
     this(directory, nodes, nodes, settings);
@@ -66,7 +59,9 @@ private NodeEnvironment environment = NodeEnvironment.embedded();
       node.setProperty("slow.broker.detection.enable", "false");
       node.putAll(settings);
     }
-cluster = EmbeddedCluster.stopped(nodes, id -> plan.get(id - 1), id -> environment.withClock(clock(id)));
+    cluster =
+        EmbeddedCluster.stopped(
+            nodes, id -> plan.get(id - 1), id -> environment.withClock(clock(id)));
   }
 
   ShiftedClock clock(int id) {
@@ -84,16 +79,17 @@ cluster = EmbeddedCluster.stopped(nodes, id -> plan.get(id - 1), id -> environme
   }
 
   void start(NodeEnvironment environment, int... ids) {
-this.environment = environment; cluster.launch(IntStream.of(ids).boxed().toList());
-}
+    this.environment = environment;
+    cluster.launch(IntStream.of(ids).boxed().toList());
+  }
 
   void kill(int... ids) {
-IntStream.of(ids).forEach(cluster::kill);
-}
+    IntStream.of(ids).forEach(cluster::kill);
+  }
 
   String bootstrap() {
-return "localhost:" + cluster.node(cluster.runningIds().get(0)).port();
-}
+    return "localhost:" + cluster.node(cluster.runningIds().get(0)).port();
+  }
 
   MetadataImage image(int id) {
     return cluster.node(id).image();
@@ -140,11 +136,11 @@ return "localhost:" + cluster.node(cluster.runningIds().get(0)).port();
   }
 
   static void await(String what, BooleanSupplier condition) {
-Await.awaitTrue(what, Duration.ofSeconds(90), condition::getAsBoolean);
-}
+    Await.awaitTrue(what, Duration.ofSeconds(90), condition::getAsBoolean);
+  }
 
   @Override
   public void close() {
-cluster.close();
-}
+    cluster.close();
+  }
 }

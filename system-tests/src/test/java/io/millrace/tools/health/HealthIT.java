@@ -1,25 +1,23 @@
 package io.millrace.tools.health;
 
-import java.time.Duration;
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
 import io.millrace.health.Diagnosis;
 import io.millrace.health.HealthReport;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -193,6 +191,6 @@ class HealthIT {
   }
 
   private static void eventually(Await.Assertions assertions) {
-Await.eventually(Duration.ofSeconds(Long.getLong("millrace.patience", 120)), assertions);
-}
+    Await.eventually(Duration.ofSeconds(Long.getLong("millrace.patience", 120)), assertions);
+  }
 }

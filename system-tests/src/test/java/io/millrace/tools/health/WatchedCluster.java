@@ -15,10 +15,8 @@ import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.NodeExtension;
-import io.millrace.server.NodeProgress;
 import io.millrace.server.NodeService;
 import io.millrace.server.config.InitialUser;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.store.Bucket;
 import io.millrace.testing.Outage;
@@ -31,9 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +61,8 @@ final class WatchedCluster implements AutoCloseable {
         Stream.of(ADMIN, OPERATOR, DEVELOPER)
             .map(name -> InitialUser.withPassword(name, PASSWORD).text())
             .collect(Collectors.joining(","));
-    List<Properties> plan = EmbeddedCluster.plan(directory, ports.subList(0, 3), ports.subList(3, 6));
+    List<Properties> plan =
+        EmbeddedCluster.plan(directory, ports.subList(0, 3), ports.subList(3, 6));
     for (int i = 0; i < plan.size(); i++) {
       Properties node = plan.get(i);
       node.put(
@@ -82,7 +78,7 @@ final class WatchedCluster implements AutoCloseable {
       node.put("share.coordinator.state.topic.num.partitions", "1");
     }
     nodes = EmbeddedCluster.stopped(3, id -> plan.get(id - 1), this::environment);
-start(1, 2, 3);
+    start(1, 2, 3);
     admin = Admin.builder().bootstrapServers(address()).build();
     producer = producerBuilder().build();
     run("acls add --user " + OPERATOR + " --cluster --operation Describe");
@@ -90,8 +86,8 @@ start(1, 2, 3);
   }
 
   void start(Integer... ids) {
-nodes.launch(List.of(ids));
-}
+    nodes.launch(List.of(ids));
+  }
 
   private NodeEnvironment environment(int id) {
     List<NodeExtension> extensions = new ArrayList<>(NodeEnvironment.ofProcess().extensions());
@@ -112,8 +108,8 @@ nodes.launch(List.of(ids));
   }
 
   void kill(Integer... ids) {
-nodes.killTogether(List.of(ids));
-}
+    nodes.killTogether(List.of(ids));
+  }
 
   Node node(int id) {
     return nodes.node(id);

@@ -1,6 +1,5 @@
 package io.millrace.tools.link;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.link.Site.PATIENCE;
 import static io.millrace.tools.link.Site.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
@@ -419,16 +419,26 @@ class MoveFromKafkaIT {
   }
 
   private static void awaitCounts(Site site, int count) {
-Await.eventually(PATIENCE, Exception.class, () -> assertThat(site.read("shop.counts").size()).as("counts").isGreaterThanOrEqualTo(count));
-}
+    Await.eventually(
+        PATIENCE,
+        Exception.class,
+        () ->
+            assertThat(site.read("shop.counts").size()).as("counts").isGreaterThanOrEqualTo(count));
+  }
 
   private void awaitCopy(String topic) {
-Await.eventually(PATIENCE, Exception.class, () -> assertThat(target.ends(topic)).isEqualTo(source.ends(topic)));
-}
+    Await.eventually(
+        PATIENCE,
+        Exception.class,
+        () -> assertThat(target.ends(topic)).isEqualTo(source.ends(topic)));
+  }
 
   private void awaitOffsets(String group) {
-Await.eventually(PATIENCE, Exception.class, () -> assertThat(target.committed(group)).isEqualTo(source.committed(group)));
-}
+    Await.eventually(
+        PATIENCE,
+        Exception.class,
+        () -> assertThat(target.committed(group)).isEqualTo(source.committed(group)));
+  }
 
   private KafkaProducer<String, String> inTransaction(String id) {
     var producer =

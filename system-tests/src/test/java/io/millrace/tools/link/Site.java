@@ -1,8 +1,8 @@
 package io.millrace.tools.link;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
@@ -136,7 +136,8 @@ record Site(String address, Admin admin) implements AutoCloseable {
     try (var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(ends.keySet());
-      Await.arrival("a reader reaches " + ends,
+      Await.arrival(
+          "a reader reaches " + ends,
           PATIENCE,
           () -> {
             consumer.poll(Duration.ofMillis(100)).forEach(records::add);
@@ -155,7 +156,8 @@ record Site(String address, Admin admin) implements AutoCloseable {
     try (var member =
         new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       member.subscribe(List.of(topic));
-      Await.arrival(count + " messages of " + topic,
+      Await.arrival(
+          count + " messages of " + topic,
           PATIENCE,
           () -> {
             member.poll(Duration.ofMillis(100)).forEach(one -> values.add(one.value()));

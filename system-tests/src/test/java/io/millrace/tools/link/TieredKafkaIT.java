@@ -1,11 +1,11 @@
 package io.millrace.tools.link;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.link.Site.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import java.nio.file.Files;

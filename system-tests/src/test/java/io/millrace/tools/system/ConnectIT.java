@@ -202,7 +202,7 @@ class ConnectIT {
 
   @Test
   @Tag("short")
-void unparsableRecord_stopsTheSinkUntilItHasADeadLetterTopic() throws IOException {
+  void unparsableRecord_stopsTheSinkUntilItHasADeadLetterTopic() throws IOException {
     worker.ok(
         "connectors create lines --wait-s 0 --topic shop-lines --from-file",
         file("in.txt", "{\"a\":1}\nbroken\n{\"a\":2}\n"));

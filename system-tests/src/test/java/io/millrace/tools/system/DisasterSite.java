@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.QuorumStatus;
@@ -9,6 +8,7 @@ import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.NodeProgress;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.node.ConfigFile;
 import java.io.IOException;

@@ -4,14 +4,11 @@ import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.tools.system.ForeignClient.Place;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,11 +26,6 @@ abstract class ForeignGroupsCases {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
   @TempDir private static Path directory;
-  
-
-  
-
-  
 
   @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest

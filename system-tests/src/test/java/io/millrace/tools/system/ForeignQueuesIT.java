@@ -1,11 +1,11 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Serializers;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.io.IOException;
 import java.nio.file.Files;

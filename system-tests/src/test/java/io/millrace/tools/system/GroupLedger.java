@@ -1,8 +1,8 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.system.MemberEvent.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,18 +108,20 @@ final class GroupLedger implements Consumer<MemberEvent> {
 
   /** Waits until the members together have read every partition up to these ends. */
   void awaitRead(Map<TopicPartition, Long> ends, Duration limit) {
-awaitReach(Kind.READ, ends, limit);
-}
+    awaitReach(Kind.READ, ends, limit);
+  }
 
   /** Waits until what members committed has reached these ends. */
   void awaitCommitted(Map<TopicPartition, Long> ends, Duration limit) {
-awaitReach(Kind.COMMITTED, ends, limit);
-}
+    awaitReach(Kind.COMMITTED, ends, limit);
+  }
 
   private void awaitReach(Kind kind, Map<TopicPartition, Long> ends, Duration limit) {
-Await.eventually(limit, () -> assertThat(reach(kind)).as(() -> kind + "\n" + tail()).isEqualTo(ends)); }
+    Await.eventually(
+        limit, () -> assertThat(reach(kind)).as(() -> kind + "\n" + tail()).isEqualTo(ends));
+  }
 
-/** The highest offset read or committed per partition. */
+  /** The highest offset read or committed per partition. */
   Map<TopicPartition, Long> reach(Kind kind) {
     Map<TopicPartition, Long> reach = new HashMap<>();
     for (MemberEvent event : events) {

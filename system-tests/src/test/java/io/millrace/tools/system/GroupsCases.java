@@ -1,33 +1,30 @@
 package io.millrace.tools.system;
 
 import static io.millrace.tools.system.ClientsIT.cluster;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import java.util.ArrayList;
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.system.GroupMember.Subscription;
 import io.millrace.tools.system.MemberEvent.Kind;
 import io.millrace.tools.system.MemberProcess.Version;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,11 +48,6 @@ abstract class GroupsCases {
   static final String SESSION_MS = "60000";
 
   @TempDir private static Path directory;
-  
-
-  
-
-  
 
   @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
@@ -302,34 +294,39 @@ abstract class GroupsCases {
   @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void readCommitted_skipsAbortedRecords_andWaitsForAnOpenTransaction(String protocol) throws Exception {
-String group = "isolated-" + protocol;
-TopicPartition partition = topics(group, 1, 1).iterator().next();
-String topic = partition.topic();
-Properties settings = settings(protocol, group, protocol.equals("classic") ? "range" : "uniform");
-settings.put("isolation.level", "read_committed");
-settings.put("auto.offset.reset", "earliest");
-Map<String, Object> writer = Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", group);
-try (var producer = new KafkaProducer<>(writer, new StringSerializer(), new StringSerializer());
- var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-producer.initTransactions();
-producer.beginTransaction();
-producer.send(new ProducerRecord<>(topic, "aborted")).get();
-producer.abortTransaction();
-producer.beginTransaction();
-producer.send(new ProducerRecord<>(topic, "committed"));
-producer.commitTransaction();
-producer.beginTransaction();
-long open = producer.send(new ProducerRecord<>(topic, "open")).get().offset();
+  void readCommitted_skipsAbortedRecords_andWaitsForAnOpenTransaction(String protocol)
+      throws Exception {
+    String group = "isolated-" + protocol;
+    TopicPartition partition = topics(group, 1, 1).iterator().next();
+    String topic = partition.topic();
+    Properties settings =
+        settings(protocol, group, protocol.equals("classic") ? "range" : "uniform");
+    settings.put("isolation.level", "read_committed");
+    settings.put("auto.offset.reset", "earliest");
+    Map<String, Object> writer =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", group);
+    try (var producer =
+            new KafkaProducer<>(writer, new StringSerializer(), new StringSerializer());
+        var consumer =
+            new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(topic, "aborted")).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(topic, "committed"));
+      producer.commitTransaction();
+      producer.beginTransaction();
+      long open = producer.send(new ProducerRecord<>(topic, "open")).get().offset();
 
-consumer.subscribe(List.of(topic));
-assertThat(nextValues(consumer)).containsExactly("committed");
-assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, open);
+      consumer.subscribe(List.of(topic));
+      assertThat(nextValues(consumer)).containsExactly("committed");
+      assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, open);
 
-producer.commitTransaction();
-assertThat(nextValues(consumer)).containsExactly("open");
-}
-}
+      producer.commitTransaction();
+      assertThat(nextValues(consumer)).containsExactly("open");
+    }
+  }
 
   @Execution(ExecutionMode.CONCURRENT)
   @ParameterizedTest
@@ -352,11 +349,18 @@ assertThat(nextValues(consumer)).containsExactly("open");
   }
 
   private static List<String> nextValues(KafkaConsumer<String, String> consumer) {
-List<String> values = new ArrayList<>();
-Await.arrival("a record", LIMIT, () -> { consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value())); return !values.isEmpty(); });
-return values; }
+    List<String> values = new ArrayList<>();
+    Await.arrival(
+        "a record",
+        LIMIT,
+        () -> {
+          consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+          return !values.isEmpty();
+        });
+    return values;
+  }
 
-private static Properties settings(String protocol, String group, String assignor) {
+  private static Properties settings(String protocol, String group, String assignor) {
     return protocol.equals("classic")
         ? GroupClusters.classic(cluster, group, assignor)
         : GroupClusters.modern(cluster, group, assignor);

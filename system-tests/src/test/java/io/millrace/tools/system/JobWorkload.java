@@ -1,8 +1,8 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,8 +135,13 @@ final class JobWorkload implements AutoCloseable {
   void finishAndVerify() throws ExecutionException, InterruptedException {
     isProducing = false;
     producer.get();
-    Await.eventually(PATIENCE, () -> assertThat(committed.stream().filter(job -> !offsetsOfDelivered.containsKey(job))).as("committed jobs that were not delivered").isEmpty());
-isWorking = false;
+    Await.eventually(
+        PATIENCE,
+        () ->
+            assertThat(committed.stream().filter(job -> !offsetsOfDelivered.containsKey(job)))
+                .as("committed jobs that were not delivered")
+                .isEmpty());
+    isWorking = false;
     for (Future<?> task : tasks) {
       task.get();
     }

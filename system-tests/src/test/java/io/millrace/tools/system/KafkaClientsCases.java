@@ -4,14 +4,11 @@ import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,11 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class KafkaClientsCases {
 
   @TempDir private static Path directory;
-  
-
-  
-
-  
 
   @Test
   void currentClient_roundTrips() throws Exception {

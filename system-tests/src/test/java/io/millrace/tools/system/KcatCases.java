@@ -7,16 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,17 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 abstract class KcatCases {
 
-  
-  
-
   @BeforeAll
   static void requireKcat() {
     assumeTrue(
         kcatIsThere() || System.getenv("MILLRACE_REQUIRE_KCAT") != null, "no kcat on this machine");
-    
   }
-
-  
 
   private static boolean kcatIsThere() {
     try {

@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -16,6 +15,7 @@ import io.millrace.client.PromoteOptions.Conflicts;
 import io.millrace.client.TopicPartition;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

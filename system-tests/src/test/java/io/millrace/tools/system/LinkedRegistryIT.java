@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +13,7 @@ import io.millrace.registry.RegistryExtension;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.config.RegistryConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

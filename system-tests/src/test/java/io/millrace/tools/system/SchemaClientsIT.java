@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.schemas.ParsedSchema;
 import io.millrace.schemas.SchemaType;
 import io.millrace.schemas.parse.SchemaParser;
+import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,24 +1,17 @@
 package io.millrace.tools.system;
 
-import io.millrace.server.NodeEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.FreePorts;
-import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -34,7 +27,8 @@ abstract class SharedCluster {
 
   Path directory = Path.of("");
   final List<Integer> ports = new ArrayList<>(FreePorts.find(7));
-  final EmbeddedCluster nodes = EmbeddedCluster.stopped(4, this::properties, id -> NodeEnvironment.ofProcess());
+  final EmbeddedCluster nodes =
+      EmbeddedCluster.stopped(4, this::properties, id -> NodeEnvironment.ofProcess());
 
   @BeforeAll
   void useDirectory(@TempDir Path temporary) {
@@ -43,16 +37,16 @@ abstract class SharedCluster {
 
   @AfterAll
   void stopCluster() {
-nodes.stopTogether(nodes.runningIds());
-}
+    nodes.stopTogether(nodes.runningIds());
+  }
 
   void start(Integer... ids) {
-nodes.launch(List.of(ids));
-}
+    nodes.launch(List.of(ids));
+  }
 
   void stop(Integer... ids) {
-nodes.stopTogether(List.of(ids));
-}
+    nodes.stopTogether(List.of(ids));
+  }
 
   Properties properties(int id) {
     Properties properties =

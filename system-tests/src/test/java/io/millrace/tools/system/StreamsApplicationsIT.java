@@ -1,9 +1,9 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.millrace.tools.system;
 
-import static io.millrace.tools.system.TablesIT.shop;
 import static io.millrace.tools.system.ConnectedDatabase.assertOk;
 import static io.millrace.tools.system.ConnectedDatabase.assertRefused;
+import static io.millrace.tools.system.TablesIT.shop;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,6 @@ import io.millrace.connect.api.Presets;
 import io.millrace.connect.api.SqlNames;
 import io.millrace.tools.system.ColumnTypes.Sample;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +19,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,8 +55,6 @@ abstract class TableCopyCases {
               Map.entry("bit(48000)", "string_agg(hashint4(n)::bit(32)::text, '')"),
               Map.entry("path", "string_agg(point(random(), n)::text, ',')"),
               Map.entry("polygon", "string_agg(point(random(), n)::text, ',')")));
-
-  
 
   /**
    * A table with the columns id and v.
@@ -117,7 +111,7 @@ abstract class TableCopyCases {
 
   @BeforeAll
   static void copyAllTables() throws Exception {
-shop.sql(ColumnTypes.DEFINITIONS);
+    shop.sql(ColumnTypes.DEFINITIONS);
     shop.sql(
         """
         CREATE SCHEMA copies; CREATE SCHEMA sales; CREATE SCHEMA "my schema"; CREATE TYPE shape AS (id int, v text);

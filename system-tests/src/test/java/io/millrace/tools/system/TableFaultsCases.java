@@ -1,8 +1,8 @@
 package io.millrace.tools.system;
 
-import static io.millrace.tools.system.TablesIT.shop;
 import static io.millrace.tools.system.ConnectedDatabase.assertOk;
 import static io.millrace.tools.system.ConnectedDatabase.assertRefused;
+import static io.millrace.tools.system.TablesIT.shop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,22 +22,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Connectors for PostgreSQL under kills, bad records and lost slots. */
 @Timeout(600)
 abstract class TableFaultsCases {
   private static final String QUICK =
       "--rows --wait-s 0 --set heartbeat.interval.ms=200 --set status.update.interval.ms=200";
-
-  
-
-  
 
   @AfterEach
   void deleteConnectors() throws IOException {

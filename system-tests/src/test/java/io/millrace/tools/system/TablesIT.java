@@ -15,16 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("connect")
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class TablesIT {
-@AutoClose static ConnectedDatabase shop;
+  @AutoClose static ConnectedDatabase shop;
 
-@BeforeAll
-static void start(@TempDir Path directory) throws Exception {
-shop = new ConnectedDatabase(directory);
-shop.worker.ok("connect install postgres jdbc file");
-shop.startWorker(); }
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    shop = new ConnectedDatabase(directory);
+    shop.worker.ok("connect install postgres jdbc file");
+    shop.startWorker();
+  }
 
-@Nested @Order(1) class Faults extends TableFaultsCases {}
+  @Nested
+  @Order(1)
+  class Faults extends TableFaultsCases {}
 
-/** These run last, because they change the database's settings and keep their connectors. */
-@Nested @Order(2) class Copies extends TableCopyCases {}
+  /** These run last, because they change the database's settings and keep their connectors. */
+  @Nested
+  @Order(2)
+  class Copies extends TableCopyCases {}
 }

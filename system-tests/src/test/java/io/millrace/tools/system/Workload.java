@@ -1,8 +1,8 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,7 +160,8 @@ final class Workload implements AutoCloseable {
       consumer.assign(all);
       consumer.seekToBeginning(all);
       Map<TopicPartition, Long> ends = consumer.endOffsets(all);
-      Await.arrival("all records up to " + ends,
+      Await.arrival(
+          "all records up to " + ends,
           Duration.ofSeconds(60),
           () -> {
             consumer

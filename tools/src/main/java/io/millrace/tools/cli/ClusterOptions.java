@@ -1,10 +1,10 @@
 package io.millrace.tools.cli;
 
-import io.millrace.client.network.StillConnectingException;
 import io.millrace.client.Admin;
 import io.millrace.client.AdminBuilder;
 import io.millrace.client.ClientBuilder;
 import io.millrace.client.MillraceException;
+import io.millrace.client.network.StillConnectingException;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.schemas.client.RegistrySettings;
 import java.io.PrintWriter;
@@ -73,9 +73,9 @@ public final class ClusterOptions {
   private boolean answered;
 
   /** A bootstrap server that has accepted a connection. */
-private @Nullable String accepting;
+  private @Nullable String accepting;
 
-private @Nullable Properties fromFile;
+  private @Nullable Properties fromFile;
 
   /** How long to try before giving up. */
   public int timeoutMs() {
@@ -257,12 +257,16 @@ private @Nullable Properties fromFile;
   }
 
   /** A silent broker gets the same words, whether the command or the connection times out first. */
-private String whyUnanswered(MillraceException failure) {
-if (!(failure.getCause() instanceof StillConnectingException silent)) { return FailureReporter.explanation(failure); }
-return accepting != null && silent.addresses().contains(accepting) ? "cannot connect to " + accepting + ": it accepts connections, but does not answer" : String.valueOf(silent.getMessage());
-}
+  private String whyUnanswered(MillraceException failure) {
+    if (!(failure.getCause() instanceof StillConnectingException silent)) {
+      return FailureReporter.explanation(failure);
+    }
+    return accepting != null && silent.addresses().contains(accepting)
+        ? "cannot connect to " + accepting + ": it accepts connections, but does not answer"
+        : String.valueOf(silent.getMessage());
+  }
 
-/** What to do if no broker answers at these addresses. */
+  /** What to do if no broker answers at these addresses. */
   public static String hint(String addresses) {
     return "Is a node running at "
         + addresses

@@ -62,7 +62,8 @@ final class FirstContact {
         }
         told = true;
         err.println(notice(String.join(",", addresses), timeoutMs));
-      } else if (outcome.failure() == null) { return outcome.address();
+      } else if (outcome.failure() == null) {
+        return outcome.address();
       } else {
         failures.add(outcome.address() + ": " + outcome.failure());
       }

@@ -1,6 +1,5 @@
 package io.millrace.tools.contract;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,6 +20,7 @@ import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.WakeupException;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.contract.Application.Listener;
 import io.millrace.tools.contract.Application.Received;
@@ -36,10 +36,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -914,9 +912,12 @@ class ConsumerContractTest {
   }
 
   private void await(BooleanSupplier condition) {
-try { Await.awaitTrue("a condition", Duration.ofSeconds(30), condition::getAsBoolean);
-} catch (AssertionError e) { throw new AssertionError(e.getMessage() + "; handled " + handled, e); }
-}
+    try {
+      Await.awaitTrue("a condition", Duration.ofSeconds(30), condition::getAsBoolean);
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "; handled " + handled, e);
+    }
+  }
 
   private void awaitWarning(Way way, String text, Runnable cause) {
     Logger logger =

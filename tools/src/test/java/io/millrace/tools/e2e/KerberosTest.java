@@ -1,6 +1,5 @@
 package io.millrace.tools.e2e;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.CommandNode.get;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
@@ -34,6 +33,7 @@ import io.millrace.server.config.KerberosRules;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.sasl.ControllerKerberosLogin;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -50,7 +50,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.junit.jupiter.api.AfterAll;
@@ -211,7 +210,8 @@ class KerberosTest {
     assertThat(LOG).anyMatch(line -> line.matches(".*login-failed.*keytab has no key.*"));
 
     Files.delete(kdc.keytab("other/localhost"));
-    Await.awaitTrue(() -> node.run("doctor").out().contains("other_localhost.keytab is not a file"));
+    Await.awaitTrue(
+        () -> node.run("doctor").out().contains("other_localhost.keytab is not a file"));
 
     kdc.export("other/localhost");
     assertThat(whoIs(client)).isEqualTo("alice");
@@ -233,7 +233,8 @@ class KerberosTest {
         kdc.export(principal);
         cluster.restart(List.of(1));
 
-        Await.awaitTrue(() -> admin.describeCaller().handle((caller, failure) -> failure == null).get());
+        Await.awaitTrue(
+            () -> admin.describeCaller().handle((caller, failure) -> failure == null).get());
       }
     }
   }
@@ -388,7 +389,4 @@ class KerberosTest {
   private static String read(DataInputStream in) throws IOException {
     return new String(in.readNBytes(in.readInt()), ISO_8859_1);
   }
-
-  /** The test's timeout ends the wait. */
-  
 }

@@ -1,6 +1,5 @@
 package io.millrace.tools.e2e;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,7 @@ import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,11 @@ class RunningBrokerTest extends AnyBroker {
     // then
     assertThat(get(only(admin.describeConfigs(List.of(resource)), resource)))
         .anyMatch(entry -> entry.name().equals("retention.ms") && "12345".equals(entry.value()));
-Await.eventually(() -> assertThat(get(admin.describeTopic(topic)).partitions()).hasSize(5).allMatch(PartitionDescription::hasLeader));
+    Await.eventually(
+        () ->
+            assertThat(get(admin.describeTopic(topic)).partitions())
+                .hasSize(5)
+                .allMatch(PartitionDescription::hasLeader));
   }
 
   @ParameterizedTest

@@ -1,12 +1,9 @@
 package io.millrace.link.cluster;
 
-import io.millrace.concurrent.TaskFailures;
 import io.millrace.api.Internal;
-import io.millrace.client.MillraceException;
 import io.millrace.concurrent.BrokenInvariantException;
-import java.util.concurrent.CancellationException;
+import io.millrace.concurrent.TaskFailures;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 
 /** Tells the bugs of a link from the failures of a cluster. A future wraps both alike. Pure. */
@@ -29,6 +26,4 @@ public final class Bugs {
       throw new BrokenInvariantException("the work for a link has a bug", cause);
     }
   }
-
-  
 }

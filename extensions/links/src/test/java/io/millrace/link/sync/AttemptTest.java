@@ -19,7 +19,9 @@ class AttemptTest {
   void failureOfACluster_isAProblemOfThePart() {
     Stream.of(
             new MillraceException(ErrorCode.NETWORK_EXCEPTION, "why"),
-            new IOException("why"),new IllegalStateException("why"), new IllegalArgumentException("why"),
+            new IOException("why"),
+            new IllegalStateException("why"),
+            new IllegalArgumentException("why"),
             new TimeoutException("why"))
         .forEach(failure -> assertThat(problem(failure)).isEqualTo("cannot reach a:1: why"));
   }
