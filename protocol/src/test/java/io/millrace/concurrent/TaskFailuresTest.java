@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.NetworkLoops;
@@ -90,6 +91,15 @@ class TaskFailuresTest {
   }
 
   @Test
+void misuseOfACollection_isCounted() {
+var names = CompletableFuture.completedFuture(List.of("a", "a"));
+
+names.thenAccept(List::clear).exceptionally(TaskFailures::reportIfBug);
+names.thenApply(all -> all.stream().collect(Collectors.toMap(name -> name, String::length))).exceptionally(TaskFailures::reportIfBug);
+
+assertThat(HiddenFailures.take()).hasSize(2); }
+
+@Test
   void expectedFailuresOfAFuture_areNotCounted() {
     Throwable ofAnApplication = new NullPointerException();
     ofAnApplication.setStackTrace(
