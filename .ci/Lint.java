@@ -31,6 +31,9 @@ final class Lint {
   public static void main(String[] arguments) throws Exception {
     List<String> all = existingFiles(arguments[0]);
     Set<String> changed = Set.copyOf(existingFiles(arguments[1]));
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException(arguments[0] + " lists no file");
+    }
     String allChecks = arguments[2];
     String onlyNullAway = allChecks.replace(PLUGIN, PLUGIN + " -XepDisableAllChecks");
 

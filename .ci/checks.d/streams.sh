@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # Follows the README of the project that "millrace streams new" writes: build, test, run and reset.
 source .ci/select.sh
-runs examples || exit 0
 export MILLRACE_NO_BUILD=1 MILLRACE_BOOTSTRAP_SERVER=localhost:${PORT:-9492} PATH=$PWD:$PATH
 # These processes end before the optimizing compiler would pay off.
 quick=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
@@ -10,11 +9,15 @@ scratch=$(mktemp -d)
 trap 'jobs -p | xargs -r kill || true; wait; rm -r "$scratch"' EXIT
 cd "$scratch" || exit
 
-millrace quickstart --port "${MILLRACE_BOOTSTRAP_SERVER#*:}" &
+if runs examples; then
+  millrace quickstart --port "${MILLRACE_BOOTSTRAP_SERVER#*:}" &
+fi
 millrace streams new counter --package com.acme.counter -b "$MILLRACE_BOOTSTRAP_SERVER"
 cd counter || exit
 mvn -B -ntp -q -DfailIfNoTests -DargLine="${quick[*]}" package
 [ -z "$(find target/lib -name 'millrace-*')" ]
+
+runs examples || exit 0
 
 # Runs the application until its output has this many records, and checks that the last record has the count 1.
 count_once() {

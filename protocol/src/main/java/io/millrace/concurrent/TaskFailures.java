@@ -102,15 +102,21 @@ public final class TaskFailures {
    * always mean a bug count here.
    */
   public static boolean isBug(Throwable failure) {
-return (BUGS.stream().anyMatch(type -> type.isInstance(failure)) || isMisuseOfACollection(failure)) && isFromOurCode(failure);
-}
+    return (BUGS.stream().anyMatch(type -> type.isInstance(failure))
+            || isMisuseOfACollection(failure))
+        && isFromOurCode(failure);
+  }
 
   /** Such as a duplicate key in {@code toMap}, or a change to an immutable list. */
-private static boolean isMisuseOfACollection(Throwable failure) {
-StackTraceElement[] stack = failure.getStackTrace();
-return (failure.getClass() == IllegalStateException.class || failure instanceof UnsupportedOperationException) && stack.length > 0 && stack[0].getClassName().startsWith("java.util."); }
+  private static boolean isMisuseOfACollection(Throwable failure) {
+    StackTraceElement[] stack = failure.getStackTrace();
+    return (failure.getClass() == IllegalStateException.class
+            || failure instanceof UnsupportedOperationException)
+        && stack.length > 0
+        && stack[0].getClassName().startsWith("java.util.");
+  }
 
-/** An application's callback may throw anything, and so may a library that is being closed. */
+  /** An application's callback may throw anything, and so may a library that is being closed. */
   private static boolean isFromOurCode(Throwable failure) {
     return Arrays.stream(failure.getStackTrace())
         .map(StackTraceElement::getClassName)

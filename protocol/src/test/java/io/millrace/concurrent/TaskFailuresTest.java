@@ -1,6 +1,5 @@
 package io.millrace.concurrent;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.NetworkLoops;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class TaskFailuresTest {
@@ -91,15 +91,18 @@ class TaskFailuresTest {
   }
 
   @Test
-void misuseOfACollection_isCounted() {
-var names = CompletableFuture.completedFuture(List.of("a", "a"));
+  void misuseOfACollection_isCounted() {
+    var names = CompletableFuture.completedFuture(List.of("a", "a"));
 
-names.thenAccept(List::clear).exceptionally(TaskFailures::reportIfBug);
-names.thenApply(all -> all.stream().collect(Collectors.toMap(name -> name, String::length))).exceptionally(TaskFailures::reportIfBug);
+    names.thenAccept(List::clear).exceptionally(TaskFailures::reportIfBug);
+    names
+        .thenApply(all -> all.stream().collect(Collectors.toMap(name -> name, String::length)))
+        .exceptionally(TaskFailures::reportIfBug);
 
-assertThat(HiddenFailures.take()).hasSize(2); }
+    assertThat(HiddenFailures.take()).hasSize(2);
+  }
 
-@Test
+  @Test
   void expectedFailuresOfAFuture_areNotCounted() {
     Throwable ofAnApplication = new NullPointerException();
     ofAnApplication.setStackTrace(

@@ -88,6 +88,7 @@ public final class Await {
   private static void poll(
       String what, Duration limit, Pause pause, List<Class<?>> tolerated, Callable<Boolean> probe) {
     long deadline = System.nanoTime() + limit.toNanos();
+    AssertionError finding = null;
     while (true) {
       long began = System.nanoTime();
       Throwable last = null;
@@ -95,13 +96,18 @@ public final class Await {
         if (probe.call()) {
           return;
         }
+        finding = null;
       } catch (Exception | AssertionError e) {
         if (e instanceof InterruptedException) {
           Thread.currentThread().interrupt();
         } else if (tolerated.stream().noneMatch(type -> type.isInstance(e))) {
           throw new AssertionError("failed while waiting for " + what + ": " + e, e);
         }
-        last = e;
+        // A probe that times out must not hide what the probes before it have found.
+        if (e instanceof AssertionError wrong) {
+          finding = wrong;
+        }
+        last = finding == null ? e : finding;
       }
       if (System.nanoTime() - deadline > 0) {
         throw expired(what, limit, last);
