@@ -645,8 +645,9 @@
               <arguments>
                 <!-- Error Prone needs the access to the compiler that this file grants. -->
                 <arg>@.mvn/jvm.config</arg>
-                <arg>-XX:TieredStopAtLevel=4</arg>
-                <arg>-Xms1g</arg>
+                <arg>-XX:TieredStopAtLevel=${lint.jit.level}</arg>
+                <arg>-Xms2g</arg>
+                <arg>-Xmn1g</arg>
                 <arg>-classpath</arg>
                 <classpath/>
                 <arg>.ci/Lint.java</arg>

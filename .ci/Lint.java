@@ -23,7 +23,7 @@ final class Lint {
   private static final String COMPILER_OPTIONS =
       "--release 17 -encoding UTF-8 -proc:none -implicit:none -Xprefer:source -Werror"
           + " -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true"
-          + " -d target/lint/classes";
+          + " --should-stop=ifNoError=FLOW -d target/lint/classes";
 
   /**
    * The arguments are a list of all files, a list of the changed ones, and Error Prone's option.
