@@ -1,38 +1,101 @@
 """A queue worker with librdkafka, through confluent-kafka. Arguments: BOOTSTRAP VIEW"""
-import sys, uuid
+import os, signal, sys, threading, time, uuid
+from concurrent.futures import ThreadPoolExecutor, wait
 from confluent_kafka import Consumer, Producer
 
+JOB_SECONDS = float(os.environ.get("JOB_SECONDS", 0))
+RENEW_SECONDS = float(os.environ.get("RENEW_SECONDS", 5))  # at most a third of the lock
+
 bootstrap, view = sys.argv[1:]
-producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0})
+producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0, "message.timeout.ms": 30000})
 # Alone in its consumer group, the consumer reads all partitions.
 consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": f"worker-{uuid.uuid4()}", "enable.auto.commit": False})
 consumer.subscribe([view])
 
 
-def acknowledge(job, outcome):
-    def report(error, _):
+def say(line):
+    print(line + "\n", end="", flush=True)  # one write, because several threads print
+
+
+def work(value):
+    try:
+        time.sleep(JOB_SECONDS)
+        say(f"result {100 / int(value)}")
+        return "accept"
+    except ValueError:
+        return "reject"
+    except Exception:
+        return "release"
+
+
+def receive(seconds):
+    producer.poll(0)
+    received = []
+    while (job := consumer.poll(0 if received else seconds)) is not None:
+        if job.error():
+            print(job.error(), file=sys.stderr)
+            break
+        received.append(job)
+    return received
+
+
+def header(job, name):
+    return dict(job.headers())[name]
+
+
+def answer(job, outcome):
+    """Does not wait, so that a broker that is down delays no renewals at the others."""
+    receipt = header(job, "queue-receipt")
+
+    def report(error):
+        if outcome == "renew":
+            (lost.add if error else lost.discard)(receipt)
+            return
+        lost.discard(receipt)
         if error:
             print("the job may come again:", error, file=sys.stderr)
         else:
-            print(outcome, job.value().decode(), "attempt", int(headers["queue-delivery-count"]), flush=True)
+            text = (job.value() or b"").decode(errors="replace")
+            say(f"{outcome} {text} attempt {int(header(job, 'queue-delivery-count'))}")
 
-    headers = dict(job.headers())
-    producer.produce(view, partition=job.partition(), key=headers["queue-receipt"], value=outcome, on_delivery=report)
-    producer.flush()
+    producer.produce(view, outcome, receipt, job.partition(), on_delivery=lambda error, _: report(error))
 
 
+stopping = threading.Event()
+for number in (signal.SIGINT, signal.SIGTERM):
+    signal.signal(number, lambda *_: stopping.set())
+
+# The jobs run on another thread, so that this thread can renew the locks, also of the jobs that wait.
+pool = ThreadPoolExecutor(max_workers=1)
+jobs = {}  # by partition and offset; the first job is running, and the others wait
+lost = set()  # the receipts whose renewal has failed
+running = None
+renewed = time.monotonic()
 while True:
-    job = consumer.poll(1)
-    if job is None:
-        continue
-    if job.error():
-        print(job.error(), file=sys.stderr)
-        continue
-    try:
-        print("result", 100 / int(job.value()))
-    except ValueError:
-        acknowledge(job, "reject")
-    except Exception:
-        acknowledge(job, "release")
-    else:
-        acknowledge(job, "accept")
+    if jobs and not running and not stopping.is_set():
+        first = next(iter(jobs))
+        if header(jobs[first], "queue-receipt") in lost:
+            answer(jobs.pop(first), "return")  # another worker may have the job by now
+        else:
+            running = pool.submit(work, jobs[first].value())
+    finished = running and wait([running], timeout=0.1).done
+    for job in receive(0 if running else 0.1):
+        # A new leader delivers a job again. Only its receipt changes then.
+        jobs[job.partition(), header(job, "queue-offset")] = job
+    if stopping.is_set() and (finished or not running):
+        break
+    if finished:
+        answer(jobs.pop(first), running.result())
+        running = None
+    if time.monotonic() - renewed >= RENEW_SECONDS:
+        renewed = time.monotonic()
+        for job in jobs.values():
+            answer(job, "renew")
+
+# The consumer closes first, because each answer would let it fetch another job.
+consumer.close()
+if running:
+    answer(jobs.pop(first), running.result())
+for job in jobs.values():
+    answer(job, "return")
+producer.flush(30)

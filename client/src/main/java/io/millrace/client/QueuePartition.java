@@ -18,6 +18,7 @@ import java.util.Map;
  * @param oldestTimestamp of the first message, in milliseconds since the epoch; -1 if there is none
  * @param attempts the number of messages by how often they were delivered, for counts above 0
  * @param problem why the partition makes no progress; empty if there is no problem
+ * @param deadLetters dead letters that wait for a redrive
  */
 public record QueuePartition(
     int partition,
@@ -31,10 +32,41 @@ public record QueuePartition(
     long oldestTimestamp,
     Map<Integer, Long> attempts,
     List<Lock> locks,
-    String problem) {
+    String problem,
+    long deadLetters) {
   public QueuePartition {
     attempts = Map.copyOf(attempts);
     locks = List.copyOf(locks);
+  }
+
+  /** A partition without dead letters. */
+  public QueuePartition(
+      int partition,
+      long startOffset,
+      long endOffset,
+      long depth,
+      long inFlight,
+      long delayed,
+      long blocked,
+      long archiving,
+      long oldestTimestamp,
+      Map<Integer, Long> attempts,
+      List<Lock> locks,
+      String problem) {
+    this(
+        partition,
+        startOffset,
+        endOffset,
+        depth,
+        inFlight,
+        delayed,
+        blocked,
+        archiving,
+        oldestTimestamp,
+        attempts,
+        locks,
+        problem,
+        0);
   }
 
   /**

@@ -274,6 +274,12 @@ public enum Check {
       "Some messages in {topic} are neither delivered nor moved to the dead letters.",
       "Check that the dead-letter topic accepts writes, and that the broker has memory for delayed messages.",
       "millrace queue describe {topic} --group {group}"),
+  QUEUE_DEAD_LETTERS(
+      Severity.NOTICE,
+      "queues with dead letters",
+      "These messages of {topic} have failed, and are not delivered again by themselves.",
+      "Read the dead-letter topic, fix the cause, and return the messages with 'millrace queue redrive'.",
+      "millrace queue describe {topic} --group {group}"),
   QUEUE_LOSS(
       Severity.WARNING,
       "brokers whose queues have lost messages",

@@ -99,7 +99,7 @@ class QueueUpkeepTest {
   }
 
   @Test
-  void queue_isStalled_untilItsDeadLetterTopicExists() throws Exception {
+  void queue_isStalled_untilItsDeadLetterTopicExists_andThenReportsTheLetter() throws Exception {
     rejectWithoutADeadLetterTopic();
     health.awaitFound(Check.QUEUE_STALLED);
 
@@ -109,6 +109,10 @@ class QueueUpkeepTest {
         .all()
         .get();
     health.awaitCleared(Check.QUEUE_STALLED);
+
+    health.awaitFound(Check.QUEUE_DEAD_LETTERS);
+    admin.deleteTopics(List.of("dlq.jobs")).all().get();
+    health.awaitCleared(Check.QUEUE_DEAD_LETTERS);
   }
 
   private void rejectWithoutADeadLetterTopic() throws Exception {

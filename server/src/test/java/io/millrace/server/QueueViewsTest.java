@@ -147,6 +147,42 @@ class QueueViewsTest {
   }
 
   @Test
+  void returnedMessage_keepsItsAttempt() {
+    Client client = new Client();
+
+    assertThat(answer(client.take(), "return")).isEqualTo(ErrorCode.NONE);
+    assertThat(client.take()).hasToString("a1");
+  }
+
+  @Test
+  void messageThatLibrdkafkaDropsInAPause_keepsItsAttempt() {
+    Client client = new Client();
+    send(
+        client.connection,
+        ApiVersionsRequest.builder()
+            .clientSoftwareName("librdkafka")
+            .clientSoftwareVersion("2")
+            .build());
+    client.take();
+    client.position = 0;
+
+    assertThat(client.take()).hasToString("a1");
+  }
+
+  @Test
+  void acceptOfAnEarlierDelivery_counts_butOnlyInItsOwnGroup() {
+    Client client = new Client();
+    Job first = client.take();
+    answer(first, "release");
+    client.take();
+    assertThat(answer(first, "accept")).isEqualTo(ErrorCode.NONE);
+
+    view += "-other";
+    answer(new Client().take(), "return");
+    assertThat(answer(first, "accept")).isEqualTo(ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
   void invalidOrOutdatedAcknowledgements_changeNothing() {
     Client client = new Client();
     Job first = client.take();

@@ -21,6 +21,7 @@ import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGrou
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.LeaderOperation;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
+import io.millrace.protocol.message.DeadLetterCounts;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic;
@@ -87,14 +88,17 @@ final class QueueOperations {
     return topic(topic)
         .thenCompose(found -> inspect(groupId, partitionsOf(found), 0, 0))
         .thenApply(
-            all ->
-                all.stream()
-                    .filter(one -> one.startOffset() >= 0)
-                    .map(QueueOperations::description)
-                    .toList());
+            all -> {
+              Map<Integer, Long> deadLetters = DeadLetterCounts.of(all);
+              return all.stream()
+                  .filter(one -> one.startOffset() >= 0)
+                  .map(one -> description(one, deadLetters.getOrDefault(one.partitionIndex(), 0L)))
+                  .toList();
+            });
   }
 
-  private static QueuePartition description(DescribeShareGroupOffsetsResponsePartition one) {
+  private static QueuePartition description(
+      DescribeShareGroupOffsetsResponsePartition one, long deadLetters) {
     return new QueuePartition(
         one.partitionIndex(),
         one.startOffset(),
@@ -108,7 +112,8 @@ final class QueueOperations {
         one.attempts().stream()
             .collect(Collectors.toMap(AttemptCount::deliveryCount, AttemptCount::count)),
         one.holdings().stream().map(QueueOperations::lock).toList(),
-        one.problem());
+        one.problem(),
+        deadLetters);
   }
 
   private static QueuePartition.Lock lock(HeldRange held) {

@@ -121,6 +121,8 @@ final class QueueRedrive {
      */
     private final List<Long> cursors;
 
+    private final List<DescribeShareGroupOffsetsResponsePartition> partitions;
+
     Scan(
         Log queue,
         Log deadLetters,
@@ -128,6 +130,7 @@ final class QueueRedrive {
         List<DescribeShareGroupOffsetsResponsePartition> partitions) {
       this.queue = queue;
       this.source = source;
+      this.partitions = partitions;
       this.sourceId = deadLetters.topic().topicId();
       this.endOffset = deadLetters.ends().get(source.partition());
       long logStart = deadLetters.starts().get(source.partition());
@@ -172,7 +175,9 @@ final class QueueRedrive {
       Map<Long, DeadLetter> reopened = new HashMap<>();
       List<DeadLetter> gone = new ArrayList<>();
       for (ConsumerRecord<byte[], byte[]> record : page) {
-        DeadLetter letter = DeadLetter.of(record, queue.topic(), groupId);
+        DeadLetter letter =
+            DeadLetter.of(
+                record, queue.topic(), groupId, index -> partitions.get(index).redriveCursors());
         if (letter == null
             || record.offset() >= endOffset
             || record.offset() < cursors.get(letter.partition())) {
@@ -189,7 +194,27 @@ final class QueueRedrive {
             .computeIfAbsent(letter.partition(), partition -> new ArrayList<>())
             .add(new RedrivenLetter(record.offset(), reopens ? letter.offset() : NONE));
       }
+      page.stream()
+          .mapToLong(ConsumerRecord::offset)
+          .filter(offset -> offset < endOffset)
+          .max()
+          .ifPresent(last -> passOtherLetters(last, byPartition));
       return reportDeleted(gone).thenCompose(reported -> reopen(byPartition, reopened));
+    }
+
+    /**
+     * A partition stops counting its deleted letters only when its cursor has passed all others.
+     */
+    private void passOtherLetters(long last, Map<Integer, List<RedrivenLetter>> byPartition) {
+      for (var partition : partitions) {
+        if (partition.deadLetters() > 0) {
+          var letters =
+              byPartition.computeIfAbsent(partition.partitionIndex(), index -> new ArrayList<>());
+          if (letters.isEmpty() || letters.get(letters.size() - 1).offset() < last) {
+            letters.add(new RedrivenLetter(last, NONE));
+          }
+        }
+      }
     }
 
     /** The leader stops at a message that was deleted meanwhile, so report it and send again. */

@@ -9,6 +9,7 @@ import io.millrace.server.metrics.Metric;
  * @param ageMs of the first such record; 0 if there is none, or {@link #UNKNOWN}
  * @param overdueMs the greatest known age of a record that is not delayed on purpose
  * @param stalled whether a queue's dead letters or look-ahead make no progress
+ * @param deadLetters those of a queue that wait for a redrive
  */
 public record Backlog(
     String group,
@@ -17,14 +18,30 @@ public record Backlog(
     long records,
     long ageMs,
     long overdueMs,
-    boolean stalled) {
+    boolean stalled,
+    @Internal long deadLetters) {
 
   public static final long UNKNOWN = -1;
+
+  @Internal
+  public Backlog {}
+
+  /** Without dead letters. */
+  public Backlog(
+      String group,
+      String topic,
+      boolean isQueue,
+      long records,
+      long ageMs,
+      long overdueMs,
+      boolean stalled) {
+    this(group, topic, isQueue, records, ageMs, overdueMs, stalled, 0);
+  }
 
   /** Whether the group has nothing to do in the topic. */
   @Internal
   public boolean isIdle() {
-    return records == 0 && !stalled;
+    return records == 0 && !stalled && deadLetters == 0;
   }
 
   /** Adds another partition. */
@@ -37,7 +54,8 @@ public record Backlog(
         records + other.records,
         age,
         Math.max(overdueMs, other.overdueMs),
-        stalled || other.stalled);
+        stalled || other.stalled,
+        deadLetters + other.deadLetters);
   }
 
   public Metric.Sample sizeSample() {
@@ -50,5 +68,10 @@ public record Backlog(
     return (isQueue ? Metric.QUEUE_OLDEST_AGE_SECONDS : Metric.GROUP_OLDEST_AGE_SECONDS)
         .with(group, topic)
         .at(ageMs);
+  }
+
+  @Internal
+  public Metric.Sample deadLetterSample() {
+    return Metric.QUEUE_DEAD_LETTERS.with(group, topic).at(deadLetters);
   }
 }

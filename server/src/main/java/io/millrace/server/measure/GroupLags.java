@@ -8,6 +8,7 @@ import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.DeadLetterCounts;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.ListGroupsResponse;
@@ -70,13 +71,14 @@ public final class GroupLags {
       this(backlogs, records, queueDepth, dropped, complete, List.of());
     }
 
-    /** The lag of each consumer group, and the depth and age of each queue. */
+    /** The lag of each consumer group, and the depth, age and dead letters of each queue. */
     public List<Sample> samples() {
       List<Sample> samples = new ArrayList<>();
       for (Backlog backlog : backlogs) {
         samples.add(backlog.sizeSample());
         if (backlog.isQueue()) {
           samples.add(backlog.ageSample());
+          samples.add(backlog.deadLetterSample());
         }
       }
       return samples;
@@ -243,15 +245,25 @@ public final class GroupLags {
           complete = false;
           continue;
         }
+        Map<Integer, Long> deadLetters = DeadLetterCounts.of(partitions);
         partitions.stream()
-            .map(one -> backlog(group, topic.name(), one))
+            .map(
+                one ->
+                    backlog(
+                        group,
+                        topic.name(),
+                        one,
+                        deadLetters.getOrDefault(one.partitionIndex(), 0L)))
             .reduce(Backlog::plus)
             .ifPresent(this::add);
       }
     }
 
     private Backlog backlog(
-        String group, String topic, DescribeShareGroupOffsetsResponsePartition queue) {
+        String group,
+        String topic,
+        DescribeShareGroupOffsetsResponsePartition queue,
+        long deadLetters) {
       long depth = Math.max(0, queue.lag());
       long age = depth == 0 ? 0 : Backlog.UNKNOWN;
       if (queue.oldestTimestamp() > 0) {
@@ -263,7 +275,14 @@ public final class GroupLags {
           queue.delayed() == 0
               || (queue.inFlight() == 0 && depth > queue.delayed() + queue.blocked());
       return new Backlog(
-          group, topic, true, depth, age, isOverdue ? age : 0, !queue.problem().isEmpty());
+          group,
+          topic,
+          true,
+          depth,
+          age,
+          isOverdue ? age : 0,
+          !queue.problem().isEmpty(),
+          deadLetters);
     }
 
     private void add(Backlog backlog) {

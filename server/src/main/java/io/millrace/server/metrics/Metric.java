@@ -145,6 +145,8 @@ public enum Metric {
   REGISTRY_CHANGES(Type.COUNTER, "Changes that this node has written to the schema registry."),
 
   // ---- queues
+  QUEUE_DEAD_LETTERS(
+      Type.GAUGE, "Dead letters of a queue that wait for a redrive.", "group", "topic"),
   QUEUE_DEPTH_RECORDS(Type.GAUGE, "Records of a queue that are not settled.", "group", "topic"),
   QUEUE_OLDEST_AGE_SECONDS(
       Type.GAUGE,

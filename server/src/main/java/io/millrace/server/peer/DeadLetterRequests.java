@@ -1,6 +1,7 @@
 package io.millrace.server.peer;
 
 import io.millrace.api.Internal;
+import io.millrace.concurrent.Futures;
 import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -18,9 +19,12 @@ import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.share.DeadLetterSink;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
+import io.millrace.server.coordinator.share.state.OffsetRange;
 import io.millrace.server.handler.DeadLetterClient;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +35,7 @@ import java.util.function.Supplier;
 public final class DeadLetterRequests implements DeadLetterSink {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_IN_FLIGHT = 4;
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final String ENABLED = TopicConfigs.DEAD_LETTERS_ENABLED.name();
 
   private final boolean autoCreate;
@@ -38,6 +43,8 @@ public final class DeadLetterRequests implements DeadLetterSink {
   private final TopicSettings settings;
   private final TopicAutoCreator creator;
   private final BrokerCalls<TopicProduceData, PartitionProduceResponse> calls;
+  private final BrokerCalls<PartitionEnds.Asked, Long> starts;
+  private final BrokerCalls<PartitionEnds.Asked, Long> ends;
 
   public DeadLetterRequests(
       NodeConfig config,
@@ -66,6 +73,44 @@ public final class DeadLetterRequests implements DeadLetterSink {
             TIMEOUT,
             MAX_IN_FLIGHT,
             new Wire());
+    this.starts = lookups(brokers, PartitionEnds.EARLIEST);
+    this.ends = lookups(brokers, PartitionEnds.LATEST);
+  }
+
+  private static BrokerCalls<PartitionEnds.Asked, Long> lookups(Brokers brokers, long which) {
+    return new BrokerCalls<>(
+        "dead-letter-offsets", brokers, LOOKUP_TIMEOUT, 1, new PartitionEnds.Form(which));
+  }
+
+  @Internal
+  @Override
+  public CompletableFuture<Map<DeadLetterSource, OffsetRange>> offsets(String name) {
+    TopicImage topic = image.get().topics().topic(name);
+    if (topic == null) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return Futures.all(topic.partitions(), partition -> rangeOf(name, partition))
+        .thenApply(
+            ranges -> {
+              Map<DeadLetterSource, OffsetRange> offsets = new HashMap<>();
+              for (OffsetRange range : ranges) {
+                if (range.from() < 0 || range.to() < 0) {
+                  throw new CoordinatorException(
+                      ErrorCode.LEADER_NOT_AVAILABLE, "a partition of " + name + " has no leader");
+                }
+                offsets.put(new DeadLetterSource(topic.id(), offsets.size()), range);
+              }
+              return offsets;
+            });
+  }
+
+  private CompletableFuture<OffsetRange> rangeOf(String topic, PartitionImage partition) {
+    var asked = new PartitionEnds.Asked(topic, partition.partition());
+    return partition.hasLeader()
+        ? starts
+            .ask(partition.leader(), asked)
+            .thenCombine(ends.ask(partition.leader(), asked), OffsetRange::new)
+        : CompletableFuture.completedFuture(new OffsetRange(-1, -1));
   }
 
   @Override

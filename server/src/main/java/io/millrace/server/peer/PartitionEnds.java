@@ -12,12 +12,15 @@ import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.millrace.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -122,6 +125,21 @@ public final class PartitionEnds {
           ends.put(new Asked(topic.name(), partition.partitionIndex()), partition.offset());
         }
       }
+    }
+  }
+
+  /** For frequent questions, which share requests and connections. An unknown offset is -1. */
+  record Form(long which) implements BrokerCalls.Form<Asked, Long> {
+    @Override
+    public RequestMessage request(List<Asked> questions) {
+      return PartitionEnds.request(new LinkedHashSet<>(questions), which);
+    }
+
+    @Override
+    public List<Long> answers(List<Asked> questions, ResponseMessage response) {
+      Map<Asked, Long> found = new HashMap<>();
+      take((ListOffsetsResponse) response, found);
+      return questions.stream().map(one -> found.getOrDefault(one, -1L)).toList();
     }
   }
 }

@@ -32,7 +32,8 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
     return new Table(
         Stream.concat(
                 Stream.of(first),
-                Stream.of(">DEPTH", ">IN FLIGHT", ">DELAYED", ">BLOCKED", ">OLDEST"))
+                Stream.of(
+                    ">DEPTH", ">IN FLIGHT", ">DELAYED", ">BLOCKED", ">OLDEST", ">DEAD LETTERS"))
             .toArray(String[]::new));
   }
 
@@ -46,7 +47,8 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
         sum(QueuePartition::inFlight),
         sum(QueuePartition::delayed),
         sum(QueuePartition::blocked),
-        age == null ? "-" : Ages.text(age));
+        age == null ? "-" : Ages.text(age),
+        sum(QueuePartition::deadLetters));
     table.row(cells.toArray());
   }
 
@@ -79,6 +81,7 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
     json.put("blocked", sum(QueuePartition::blocked));
     json.put("archiving", sum(QueuePartition::archiving));
     json.put("oldestAgeMs", report().oldestAgeMillis(System.currentTimeMillis()));
+    json.put("deadLetters", sum(QueuePartition::deadLetters));
     return json;
   }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Shows the depth of a queue, the delivery attempts, and who holds which messages.",
       "",
-      "DEPTH counts all messages that are not settled. Of these, IN FLIGHT are held by receivers, DELAYED wait for their delivery time or for the next attempt, and BLOCKED wait for an earlier message with the same key. OLDEST is the age of the first message."
+      "DEPTH counts all messages that are not settled. Of these, IN FLIGHT are held by receivers, DELAYED wait for their delivery time or for the next attempt, and BLOCKED wait for an earlier message with the same key. OLDEST is the age of the first message. DEAD LETTERS have failed, and wait for 'queue redrive'."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",

@@ -7,6 +7,7 @@ import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Queue;
 import io.millrace.client.QueueHandler;
+import io.millrace.client.TopicPartition;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.system.Await;
 import java.nio.file.Path;
@@ -110,6 +111,26 @@ class QueueAdministrationTest {
     assertThat(ok("queue redrive reborn --deleted copy")).contains("1 copied");
     assertThat(ok("queue redrive reborn --deleted copy")).contains("No new dead letters");
     assertThat(ok("queue peek reborn --json")).hasLineCount(1).contains(CONTENT);
+  }
+
+  @Test
+  void deadLetters_areCountedForTheirGroup_untilTheyAreRedrivenOrDeleted() {
+    ok("queue create counted --dead-letters -p 2");
+    ok("queue create counted --dead-letters --group bystander");
+    sendAndReject("counted");
+    sendAndReject("counted");
+
+    assertThat(ok("queue list"))
+        .contains("DEAD LETTERS")
+        .containsPattern("counted +counted .* 2\\R")
+        .containsPattern("counted +bystander .* 0\\R");
+    node.admin()
+        .deleteRecords(Map.of(new TopicPartition("dlq.counted", 0), 1L))
+        .values()
+        .forEach(CommandNode::get);
+    assertThat(ok("queue describe counted --json")).contains("\"deadLetters\":1,\"receivers\"");
+    ok("queue redrive counted");
+    assertThat(ok("queue describe counted --json")).contains("\"deadLetters\":0,\"receivers\"");
   }
 
   @Test

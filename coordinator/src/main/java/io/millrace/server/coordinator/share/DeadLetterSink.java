@@ -1,6 +1,10 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Appends to dead-letter topics. Any thread. */
@@ -17,5 +21,11 @@ public interface DeadLetterSink {
   /** Whether a topic refuses records without a key, and removes those without a value. */
   default boolean isCompacted(String topic) {
     return false;
+  }
+
+  /** The offsets in each partition of a topic, if it exists. Fails if a leader does not answer. */
+  @Internal
+  default CompletableFuture<Map<DeadLetterSource, OffsetRange>> offsets(String topic) {
+    return CompletableFuture.completedFuture(Map.of());
   }
 }

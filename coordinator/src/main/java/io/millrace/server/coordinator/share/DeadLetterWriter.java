@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.share.log.Selection;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.partition.SharePartition;
 import io.millrace.server.coordinator.share.state.Attempts;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.OffsetRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,40 @@ final class DeadLetterWriter {
    */
   String problem() {
     return problem;
+  }
+
+  /**
+   * Finds how many records a redrive would read, and lowers the partition's count of dead letters
+   * to that number. The result is {@link Long#MAX_VALUE} if the dead-letter topic does not answer.
+   */
+  CompletableFuture<Long> recount() {
+    long counted = partition.deadLetters();
+    if (counted == 0) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    Map<DeadLetterSource, Long> cursors = host.journal().ledger().redriven();
+    return group
+        .context()
+        .deadLetters()
+        .offsets(partition.rules().group().deadLetters().topic())
+        .thenApplyAsync(
+            offsets -> {
+              long unread = 0;
+              for (var source : offsets.entrySet()) {
+                long next =
+                    Math.max(source.getValue().from(), cursors.getOrDefault(source.getKey(), 0L));
+                unread += Math.max(0, source.getValue().to() - next);
+              }
+              // A missing topic may be undeleted, so its letters are not forgotten.
+              if (!offsets.isEmpty()
+                  && !running.isStopped()
+                  && partition.deadLetters() == counted) {
+                partition.addDeadLetters(Math.min(0, unread - counted));
+              }
+              return unread;
+            },
+            group::execute)
+        .exceptionallyAsync(TaskFailures.reportingBugs(unknown -> Long.MAX_VALUE), group::execute);
   }
 
   /** Starts the next write, unless one is in progress. */

@@ -2,21 +2,27 @@ package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.metadata.image.Mirror;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.share.log.SourceLog;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.OffsetReset;
 import io.millrace.server.coordinator.share.state.Change;
 import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.Journal;
+import io.millrace.server.coordinator.share.state.Ledger;
+import io.millrace.server.coordinator.share.state.LedgerCopy;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateStore;
 import io.millrace.server.coordinator.share.state.StoredState;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -376,6 +382,39 @@ final class PartitionHost {
     journal().record(new Change.Start(offset));
     runAfterCommit();
     return afterCommit(offset);
+  }
+
+  /** A mirror may have got more records between the last copy of the cursors and a failover. */
+  void catchUpWithSwitch() {
+    Mirror mirror = group.context().image().get().links().mirrors().get(key.topicId());
+    if (mirror != null
+        && mirror.state().acceptsWrites()
+        && key.partition() < mirror.ends().size()) {
+      DeadLetterSource source = DeadLetterSource.copiedFrom(mirror.sourceTopicId());
+      long end = mirror.ends().get(key.partition()).stableOffset();
+      if (journal().ledger().redriven().getOrDefault(source, end) < end) {
+        journal().record(new Change.Redriven(source, end));
+      }
+    }
+  }
+
+  /** See {@link SharePartitionAdmin#adopt}. */
+  CompletableFuture<Boolean> adopt(Map<DeadLetterSource, Long> cursors, ByteBuffer ledger) {
+    Ledger original;
+    try {
+      original = ledger.hasRemaining() ? LedgerCopy.decode(ledger, log.readable(false).to()) : null;
+    } catch (IllegalArgumentException e) {
+      throw new CoordinatorException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+    }
+    LedgerCopy.forgetRedrivenRecords(journal());
+    if (original != null) {
+      stopRunning();
+      loadBeganMillis = group.nowMillis();
+      LedgerCopy.replaceRecords(journal(), original);
+      runAfterCommit();
+    }
+    LedgerCopy.replaceCursors(journal(), cursors);
+    return afterCommit(true);
   }
 
   CompletableFuture<Void> delete() {

@@ -127,7 +127,10 @@ final class PendingCall {
       RunningPartition running = host.running();
       return running == null
           ? CompletableFuture.completedFuture(ErrorCode.INVALID_RECORD_STATE)
-          : host.afterCommit(running.partition().acknowledge(call.memberId(), verdicts));
+          : host.afterCommit(
+              call.caller().readsView()
+                  ? running.answer(call.memberId(), verdicts)
+                  : running.partition().acknowledge(call.memberId(), verdicts));
     } catch (CoordinatorException refused) {
       return CompletableFuture.completedFuture(refused.error());
     }
@@ -372,6 +375,9 @@ final class PendingCall {
         part.from.handOut(
             part.reserved, call.memberId(), deliverable ? part.selection.present() : List.of());
     if (!acquired.isEmpty()) {
+      if (call.caller().readsView()) {
+        part.from.onBuffered(call.memberId(), acquired);
+      }
       session.lastAcquiredMillis = group.nowMillis();
       fetched.put(part.host.key(), new Fetched(ErrorCode.NONE, part.selection.records(), acquired));
     } else {

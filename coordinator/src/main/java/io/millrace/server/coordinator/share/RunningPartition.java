@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.share.SharePartitionAdmin.Description;
 import io.millrace.server.coordinator.share.log.ReadLimits;
 import io.millrace.server.coordinator.share.log.RecordReader;
 import io.millrace.server.coordinator.share.log.Selection;
+import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.partition.DeliveryRules;
 import io.millrace.server.coordinator.share.partition.Reservation;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
@@ -204,8 +205,35 @@ final class RunningPartition {
     return stopped ? List.of() : partition().handOut(reserved, member, sent);
   }
 
+  /** See {@link SharePartition#onBuffered}. */
+  void onBuffered(String member, List<Reservation.Run> acquired) {
+    partition.onBuffered(member, acquired);
+  }
+
+  /** See {@link SharePartition#answer}. Returns the last error. */
+  ErrorCode answer(String member, List<Acknowledgement> singleRecords) {
+    ErrorCode result = ErrorCode.NONE;
+    for (Acknowledgement one : singleRecords) {
+      ErrorCode error = partition().answer(member, one.from(), one.type());
+      result = error == ErrorCode.NONE ? result : error;
+      if (one.type() == Acknowledgement.Type.RETURN) {
+        touch(); // no commit follows that would wake the waiting fetches
+      }
+    }
+    return result;
+  }
+
+  /** See {@link SharePartition#onClientGone}. */
+  void onClientGone(String member) {
+    if (partition.hasBuffered(member)) {
+      partition().onClientGone(member);
+      touch();
+    }
+  }
+
   /** See {@link SharePartition#release}. */
   void release(String member, boolean clean) {
+    onClientGone(member);
     if (isHolder(member)) {
       partition().release(member, clean);
       touch();
@@ -305,18 +333,22 @@ final class RunningPartition {
   }
 
   CompletableFuture<Description> describe() {
+    host.catchUpWithSwitch();
     long deadline = group.nowMillis() + DESCRIBE_WAIT_MS;
     ReadLimits first = new ReadLimits(1, true, 0, () -> group.nowMillis() < deadline);
     return whenScanned()
         .thenCompose(scanned -> select(scanned.openOffsets(0, OLDEST_CANDIDATES), first))
         .thenApply(RunningPartition::firstTimestamp)
-        .thenApply(
-            oldest ->
+        .thenCombine(
+            deadLetters.recount(),
+            (oldest, deadLetterLimit) ->
                 new Description(
                     partition().status(),
                     host.log().leaderEpoch(),
                     oldest,
-                    join(problem(), losses())));
+                    join(problem(), losses()),
+                    partition.deadLetters(),
+                    deadLetterLimit));
   }
 
   /** Releases the records. */

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.api.Internal;
 import io.millrace.server.coordinator.share.log.ReadLimits;
 import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
@@ -37,12 +38,27 @@ public record ShareCall(
    * @param mayRead whether the caller may read a topic; asked for all topics of the session
    * @param acknowledgesFailures whether the client acknowledges every record that reached the
    *     application, so that those it holds at a close were never tried
+   * @param readsView whether the client fetches without asking its application, and answers single
+   *     records
    */
   public record Caller(
       long connection,
       BooleanSupplier connected,
       Predicate<String> mayRead,
-      boolean acknowledgesFailures) {
+      boolean acknowledgesFailures,
+      @Internal boolean readsView) {
+    @Internal
+    public Caller {}
+
+    /** A client that speaks the protocol of share groups. */
+    public Caller(
+        long connection,
+        BooleanSupplier connected,
+        Predicate<String> mayRead,
+        boolean acknowledgesFailures) {
+      this(connection, connected, mayRead, acknowledgesFailures, false);
+    }
+
     /** A client that may close because one of its records has failed. */
     public Caller(long connection, BooleanSupplier connected, Predicate<String> mayRead) {
       this(connection, connected, mayRead, false);

@@ -1,11 +1,16 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.api.Internal;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.Redrive;
 import io.millrace.server.coordinator.share.partition.SharePartitionStatus;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,9 +31,25 @@ public interface SharePartitionAdmin {
    *
    * @param oldestTimestamp of the first open record; -1 if there is none
    * @param problem why dead letters or the look-ahead make no progress; empty if all is well
+   * @param deadLetters those that were written and not redriven
+   * @param deadLetterLimit how many records of the dead-letter topic a redrive would read
    */
   record Description(
-      SharePartitionStatus status, int leaderEpoch, long oldestTimestamp, String problem) {}
+      SharePartitionStatus status,
+      int leaderEpoch,
+      long oldestTimestamp,
+      String problem,
+      @Internal long deadLetters,
+      @Internal long deadLetterLimit) {
+    @Internal
+    public Description {}
+
+    /** Without dead letters. */
+    public Description(
+        SharePartitionStatus status, int leaderEpoch, long oldestTimestamp, String problem) {
+      this(status, leaderEpoch, oldestTimestamp, problem, 0, 0);
+    }
+  }
 
   /** Creates the state as the first fetch would, unless it exists. Returns the start offset. */
   CompletableFuture<Long> initialize(SharePartitionKey key);
@@ -52,4 +73,35 @@ public interface SharePartitionAdmin {
 
   /** Reopens the originals of dead letters, and stores its progress in the same record. */
   CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive);
+
+  /**
+   * What a link copies of a share partition.
+   *
+   * @param revision changes whenever the stored state does
+   * @param ledger empty unless it was asked for
+   */
+  @Internal
+  record Export(
+      long revision,
+      long startOffset,
+      long inFlight,
+      Map<DeadLetterSource, Long> cursors,
+      ByteBuffer ledger) {}
+
+  /** Empty if the group has no state for the partition. */
+  @Internal
+  default CompletableFuture<Optional<Export>> export(SharePartitionKey key, boolean withLedger) {
+    return CompletableFuture.failedFuture(LocalGroup.refusal(ErrorCode.UNSUPPORTED_VERSION));
+  }
+
+  /**
+   * Takes over an {@link Export} of a mirror's source. Fails if the topic is no longer copied.
+   *
+   * @param ledger empty to keep the open records and their locks
+   */
+  @Internal
+  default CompletableFuture<?> adopt(
+      SharePartitionKey key, Map<DeadLetterSource, Long> cursors, ByteBuffer ledger) {
+    return CompletableFuture.failedFuture(LocalGroup.refusal(ErrorCode.UNSUPPORTED_VERSION));
+  }
 }

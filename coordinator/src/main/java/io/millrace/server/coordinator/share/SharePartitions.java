@@ -4,13 +4,19 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.metadata.image.Mirror;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.Redrive;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.partition.SharePartition;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
+import io.millrace.server.coordinator.share.state.Ledger;
+import io.millrace.server.coordinator.share.state.LedgerCopy;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,6 +85,30 @@ public final class SharePartitions implements SharePartitionAdmin {
     return answer;
   }
 
+  /**
+   * Accepts a record without a session; see {@link SharePartition#accept}. The future never fails.
+   *
+   * @param leaderEpoch of the leader that has delivered the record
+   */
+  @Internal
+  public CompletableFuture<ErrorCode> acceptLate(
+      SharePartitionKey key, String memberId, long offset, int leaderEpoch) {
+    return CoordinatorRuntime.orElse(
+        administer(
+            key,
+            false,
+            host -> {
+              // After an unclean election, another record can have the offset.
+              boolean isSameRecord =
+                  leaderEpoch <= host.log().leaderEpoch()
+                      && offset < host.log().endOfEpoch(leaderEpoch);
+              return isSameRecord && host.running() != null
+                  ? host.afterCommit(partitionOf(host).accept(memberId, offset))
+                  : CompletableFuture.completedFuture(ErrorCode.INVALID_RECORD_STATE);
+            }),
+        error -> error);
+  }
+
   private boolean submit(String groupId, Consumer<LocalGroup> task) {
     if (!groups.containsKey(groupId)
         && !context.budget().admitsGrowth(BudgetUser.group(groupId), LocalGroup.bytes(groupId))) {
@@ -126,6 +156,48 @@ public final class SharePartitions implements SharePartitionAdmin {
   @Override
   public CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive) {
     return change(key, host -> host.afterCommit(partitionOf(host).redrive(redrive)));
+  }
+
+  @Internal
+  @Override
+  public CompletableFuture<Optional<Export>> export(SharePartitionKey key, boolean withLedger) {
+    return administer(
+        key,
+        false,
+        host ->
+            host.running() == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : host.afterCommit(Optional.of(exportOf(host, withLedger))));
+  }
+
+  private static Export exportOf(PartitionHost host, boolean withLedger) {
+    SharePartition partition = partitionOf(host);
+    Ledger ledger = host.journal().ledger();
+    Map<DeadLetterSource, Long> cursors = LedgerCopy.cursors(ledger);
+    cursors.put(DeadLetterSource.copiedFrom(host.key().topicId()), partition.logEnd());
+    return new Export(
+        host.journal().revision(),
+        ledger.start(),
+        partition.gauges().getOrDefault(ShareMetric.RECORDS_IN_FLIGHT, 0L),
+        cursors,
+        withLedger ? LedgerCopy.encode(ledger) : ByteBuffer.allocate(0));
+  }
+
+  @Internal
+  @Override
+  public CompletableFuture<?> adopt(
+      SharePartitionKey key, Map<DeadLetterSource, Long> cursors, ByteBuffer ledger) {
+    return administer(
+        key,
+        ledger.hasRemaining(),
+        host -> {
+          // A request that arrives after the switch must not undo the work of the receivers here.
+          Mirror mirror = context.image().get().links().mirrors().get(key.topicId());
+          if (mirror == null || !mirror.state().copies() || host.running() == null) {
+            throw LocalGroup.refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+          }
+          return host.adopt(cursors, ledger);
+        });
   }
 
   private static SharePartition partitionOf(PartitionHost host) {

@@ -149,6 +149,7 @@ final class ShareSessions {
               if (!gone.test(session.caller)) {
                 return;
               }
+              group.running().forEach(running -> running.onClientGone(member));
               if (group.running().stream().noneMatch(running -> running.isHolder(member))) {
                 end(member, false);
               } else if (session.pending != null) {

@@ -5,6 +5,7 @@ import static io.millrace.server.coordinator.share.partition.Acknowledgement.Typ
 import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.REJECT;
 import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RELEASE;
 import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RENEW;
+import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RETURN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ErrorCode;
@@ -83,6 +84,7 @@ class QueueSimulationTest {
     final boolean redrives;
     final boolean deletes;
     final int limit;
+    final int viewReaders;
     boolean faulty = true;
 
     Run(long seed) {
@@ -92,6 +94,7 @@ class QueueSimulationTest {
       keyOrder = seed / 2 % 2 == 0;
       redrives = seed % 3 == 0;
       deletes = seed / 2 % 3 == 0;
+      viewReaders = (int) (seed % 3) * 2;
       limit = random.nextInt(2, 8);
       world.addPartition().compression = Compression.GZIP;
       world.partitions.forEach(partition -> partition.headers = headers);
@@ -111,7 +114,7 @@ class QueueSimulationTest {
     void run() {
       commitSlowly();
       for (int i = 0; i < MEMBERS; i++) {
-        new Worker("member-" + i).call(Map.of());
+        new Worker("member-" + i, i < viewReaders).call(Map.of());
       }
       for (int i = 0; i < FAULTS; i++) {
         produce();
@@ -274,10 +277,12 @@ class QueueSimulationTest {
 
     /** A member with one call in flight. */
     final class Worker {
+      final boolean readsView;
       Member member;
       Map<Position, Acknowledgement.Type> earlier = Map.of();
 
-      Worker(String id) {
+      Worker(String id, boolean readsView) {
+        this.readsView = readsView;
         member = world.connect(id);
       }
 
@@ -285,6 +290,7 @@ class QueueSimulationTest {
         if (member.broker != world.leader() && !fault(30)) {
           member = world.connect(member.id);
         }
+        member.readsView = readsView;
         Map<SharePartitionKey, List<Acknowledgement>> wire = new LinkedHashMap<>();
         verdicts.forEach(
             (position, type) -> {
@@ -318,7 +324,9 @@ class QueueSimulationTest {
                   && reply.acknowledged().get(QueueWorld.key(position.partition()))
                       == ErrorCode.NONE) {
                 check(
-                    seen(position).holder.equals(member.id), "onlyTheLastHolderAccepts", position);
+                    readsView || seen(position).holder.equals(member.id),
+                    "onlyTheLastHolderAccepts",
+                    position);
                 seen(position).acceptConfirmed = true;
               }
             });
@@ -332,7 +340,7 @@ class QueueSimulationTest {
                     verdicts.put(
                         position,
                         fault(25)
-                            ? List.of(RELEASE, RELEASE, RELEASE, REJECT, RENEW)
+                            ? List.of(RELEASE, RELEASE, readsView ? RETURN : RELEASE, REJECT, RENEW)
                                 .get(random.nextInt(5))
                             : ACCEPT);
                   });

@@ -272,6 +272,7 @@ final class QueueWorld {
     private boolean connected = true;
     int epoch;
     boolean mayRead = true;
+    boolean readsView;
 
     private Member(String id) {
       this.id = id;
@@ -286,7 +287,7 @@ final class QueueWorld {
               GROUP,
               id,
               epoch++,
-              new ShareCall.Caller(connection, () -> connected, topic -> mayRead),
+              new ShareCall.Caller(connection, () -> connected, topic -> mayRead, false, readsView),
               all,
               List.of(),
               verdicts,

@@ -48,6 +48,7 @@ final class QueueRoutes {
       long inFlight,
       long delayed,
       long blocked,
+      long deadLetters,
       @Nullable Long oldestAgeMs,
       @Nullable Long receivers,
       List<String> problems) {}
@@ -148,6 +149,7 @@ final class QueueRoutes {
         report.sum(QueuePartition::inFlight),
         report.sum(QueuePartition::delayed),
         report.sum(QueuePartition::blocked),
+        report.sum(QueuePartition::deadLetters),
         report.oldestAgeMillis(Clock.system().wallMillis()),
         group == null ? null : report.receivers(group.members()),
         report.partitions().stream()

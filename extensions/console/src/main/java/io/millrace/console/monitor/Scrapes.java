@@ -92,6 +92,7 @@ public record Scrapes(
         out.add(backlog.sizeSample());
         if (backlog.isQueue()) {
           out.add(backlog.ageSample());
+          out.add(backlog.deadLetterSample());
         }
       }
     }
@@ -107,6 +108,7 @@ public record Scrapes(
     List<Backlog> idle = lags.backlogs().stream().filter(Backlog::isIdle).toList();
     idle.forEach(one -> out.add(one.sizeSample()));
     idle.forEach(one -> out.add(one.ageSample()));
+    idle.stream().filter(Backlog::isQueue).forEach(one -> out.add(one.deadLetterSample()));
   }
 
   private void addDisks(Exposition out) {

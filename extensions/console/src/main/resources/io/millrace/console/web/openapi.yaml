@@ -1537,7 +1537,7 @@ components:
         offset: { type: string, format: int64 }
     Queue:
       type: object
-      required: [group, topic, depth, inFlight, delayed, blocked, oldestAgeMs, receivers, problems]
+      required: [group, topic, depth, inFlight, delayed, blocked, deadLetters, oldestAgeMs, receivers, problems]
       properties:
         group: { type: string }
         topic: { type: string }
@@ -1545,6 +1545,7 @@ components:
         inFlight: { type: string, format: int64 }
         delayed: { type: string, format: int64 }
         blocked: { type: string, format: int64 }
+        deadLetters: { type: string, format: int64 }
         oldestAgeMs: { type: [string, "null"], format: int64 }
         receivers: { type: [string, "null"], format: int64 }
         problems: { type: array, items: { type: string } }

@@ -12,6 +12,7 @@ import io.millrace.server.network.ClientSoftware;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShareRequest {
   private static final int MAX_MEMBER_ID_LENGTH = 36;
-  private static final List<Acknowledgement.Type> TYPES = List.of(Acknowledgement.Type.values());
+  private static final List<Acknowledgement.Type> TYPES =
+      List.copyOf(EnumSet.range(Acknowledgement.Type.GAP, Acknowledgement.Type.RENEW));
 
   /** More than a member can hold with any usual lock limit. Bounds the memory of a request. */
   private static final int MAX_RANGES = 500_000;

@@ -114,6 +114,8 @@ final class OffsetAnswers {
         .delayed(status.delayed())
         .blocked(status.blocked())
         .archiving(status.archiving())
+        .deadLetters(description.deadLetters())
+        .deadLetterLimit(description.deadLetterLimit())
         .oldestTimestamp(description.oldestTimestamp())
         .problem(description.problem())
         .attempts(attempts)

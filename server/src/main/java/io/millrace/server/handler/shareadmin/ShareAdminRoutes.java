@@ -5,6 +5,8 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DeleteShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
+import io.millrace.protocol.message.ReadQueueStateRequest;
+import io.millrace.protocol.message.WriteQueueStateRequest;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.share.SharePartitionAdmin;
 import io.millrace.server.handler.Route;
@@ -24,7 +26,10 @@ public final class ShareAdminRoutes {
       SharePartitionAdmin shares,
       Supplier<MetadataImage> image) {
     LedSharePartitions led = new LedSharePartitions(shares, image);
+    QueueStateHandlers states = new QueueStateHandlers(shares, image);
     return List.of(
+        Route.of(ApiKey.READ_QUEUE_STATE, ReadQueueStateRequest.class, states::read),
+        Route.of(ApiKey.WRITE_QUEUE_STATE, WriteQueueStateRequest.class, states::write),
         Route.of(
             ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
             DescribeShareGroupOffsetsRequest.class,

@@ -1,16 +1,42 @@
 package io.millrace.server.handler.view;
 
 import io.millrace.protocol.record.Header;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.handler.view.ViewContext.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies one delivery of a message. Clients get it in a header and send it back as a key. */
-record Receipt(String memberId, int partition, long offset, int deliveryCount) {
+/**
+ * Identifies one delivery of a message. Clients get it in a header and send it back as a key.
+ *
+ * @param queue a checksum of the group and the topic's id, because a receipt outlives its receiver
+ */
+record Receipt(
+    String memberId, int partition, long offset, int deliveryCount, int leaderEpoch, long queue) {
+  private static final Pattern TEXT =
+      Pattern.compile("([^:]+):(\\d{1,9}):(\\d{1,18}):(\\d{1,5}):(\\d{1,9}):(\\d{1,10})");
 
-  private static final Pattern TEXT = Pattern.compile("([^:]+):(\\d{1,9}):(\\d{1,18}):(\\d{1,5})");
+  static Receipt of(String memberId, Source source, long offset, int deliveryCount) {
+    return new Receipt(
+        memberId,
+        source.key().partition(),
+        offset,
+        deliveryCount,
+        source.leaderEpoch(),
+        checksum(source.key()));
+  }
+
+  boolean isFor(SharePartitionKey key) {
+    return queue == checksum(key);
+  }
+
+  private static long checksum(SharePartitionKey key) {
+    return Integer.toUnsignedLong(
+        31 * key.groupId().hashCode() + Long.hashCode(key.topicId().leastSignificantBits()));
+  }
 
   /** Null if the text is not a receipt. */
   static @Nullable Receipt parse(String text) {
@@ -20,7 +46,9 @@ record Receipt(String memberId, int partition, long offset, int deliveryCount) {
             parts.group(1),
             Integer.parseInt(parts.group(2)),
             Long.parseLong(parts.group(3)),
-            Integer.parseInt(parts.group(4)))
+            Integer.parseInt(parts.group(4)),
+            Integer.parseInt(parts.group(5)),
+            Long.parseLong(parts.group(6)))
         : null;
   }
 
@@ -29,7 +57,18 @@ record Receipt(String memberId, int partition, long offset, int deliveryCount) {
     List<Header> added =
         List.of(
             Header.of(
-                "queue-receipt", memberId + ":" + partition + ":" + offset + ":" + deliveryCount),
+                "queue-receipt",
+                memberId
+                    + ":"
+                    + partition
+                    + ":"
+                    + offset
+                    + ":"
+                    + deliveryCount
+                    + ":"
+                    + leaderEpoch
+                    + ":"
+                    + queue),
             Header.of("queue-offset", Long.toString(offset)),
             Header.of("queue-delivery-count", Integer.toString(deliveryCount)));
     List<Header> all = new ArrayList<>(own);

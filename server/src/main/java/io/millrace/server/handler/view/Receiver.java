@@ -1,6 +1,7 @@
 package io.millrace.server.handler.view;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.MemoryRecords;
@@ -30,8 +31,12 @@ import java.util.concurrent.TimeUnit;
  * A connection that fetches from a view, as the holder of locks in a share group.
  *
  * <p>It has at most the view's limit of unacknowledged messages, including those whose locks have
- * expired. Otherwise a client that fetches in the background while its application hangs would use
- * up the attempts of one message after another.
+ * expired. Otherwise a client that fetches in the background while its application hangs would take
+ * one message after another.
+ *
+ * <p>A message waits inside the client behind earlier messages, and behind one from each other
+ * broker. The receiver renews the lock for that time, so that the application gets a whole lock for
+ * its work.
  *
  * <p>Messages get consecutive <em>positions</em> as their offsets, starting where the client asks.
  * Clients would drop a message whose real offset is lower than one that they have seen.
@@ -47,7 +52,27 @@ final class Receiver {
    */
   private static final int RECEIPT_BYTES = 1_000;
 
-  private record Held(long position, int deliveryCount) {}
+  private static final int TICKS_PER_LOCK = 3;
+
+  /** A message that the client has not answered. */
+  private static final class Held {
+    final long position;
+    final int deliveryCount;
+
+    /** The number of the response that had the message. */
+    final long response;
+
+    /** The ticks since the delivery, or since the client answered a message that came no later. */
+    int idleTicks;
+
+    boolean isRenewedByClient;
+
+    Held(long position, int deliveryCount, long response) {
+      this.position = position;
+      this.deliveryCount = deliveryCount;
+      this.response = response;
+    }
+  }
 
   /** What the client has been given from one partition. */
   private static final class Cursor {
@@ -66,6 +91,12 @@ final class Receiver {
   private int turn;
   private boolean setUp;
   private long setupDueNanos;
+  private long responses;
+  private int lockDurationMs;
+  private boolean ticking;
+
+  /** The oldest response of which the client has answered a message since the last tick. */
+  private long oldestAnswered = Long.MAX_VALUE;
 
   /**
    * Whether the client may have gone on with another connection since its last fetch on this one.
@@ -155,7 +186,7 @@ final class Receiver {
   /**
    * Whether the client is certainly at this position. An unexpected position is accepted only when
    * it is repeated: kafka-python fetches ahead at its old position and drops the response. A client
-   * that does go back has lost or failed the messages from there on, so they are released.
+   * that does go back has lost or failed the messages from there on, so they go back to the queue.
    */
   private boolean moveTo(Source source, long position) {
     Cursor cursor = cursor(source);
@@ -167,7 +198,14 @@ final class Receiver {
           .forEach(
               (offset, held) -> {
                 if (held.position >= position) {
-                  settle(source, offset, Acknowledgement.Type.RELEASE);
+                  // KafkaJS goes back to a message whose handler has failed, but librdkafka goes
+                  // back after each pause.
+                  boolean hasFailed =
+                      held.position == position && !peer.software().reconnectsForFetches();
+                  settle(
+                      source,
+                      offset,
+                      hasFailed ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.RETURN);
                 }
               });
     }
@@ -176,6 +214,7 @@ final class Receiver {
 
   private Map<Integer, PartitionData> acquired(Set<Source> sources, ShareReply reply) {
     acquiring = false;
+    responses++;
     Map<Integer, PartitionData> partitions = new HashMap<>();
     for (Source source : sources) {
       ShareReply.Fetched fetched =
@@ -191,7 +230,46 @@ final class Receiver {
               cursor(source).nextPosition,
               records));
     }
+    if (reply.error() == ErrorCode.NONE) {
+      lockDurationMs = reply.lockDurationMs();
+      scheduleTick();
+    }
     return partitions;
+  }
+
+  private void scheduleTick() {
+    if (!ticking && cursors.values().stream().anyMatch(cursor -> !cursor.heldByOffset.isEmpty())) {
+      ticking = true;
+      broker
+          .after(Math.max(1, lockDurationMs / TICKS_PER_LOCK))
+          .thenRunAsync(this::renewWaitingMessages, peer.loop())
+          .exceptionally(TaskFailures::reportIfBug);
+    }
+  }
+
+  private void renewWaitingMessages() {
+    ticking = false;
+    if (!peer.isOpen()) {
+      return;
+    }
+    int maxIdleTicks = TICKS_PER_LOCK * broker.otherLeaders(view);
+    Map<SharePartitionKey, List<Acknowledgement>> renewals = new HashMap<>();
+    cursors.forEach(
+        (source, cursor) ->
+            cursor.heldByOffset.forEach(
+                (offset, held) -> {
+                  held.idleTicks = held.response >= oldestAnswered ? 0 : held.idleTicks + 1;
+                  if (held.idleTicks <= maxIdleTicks && !held.isRenewedByClient) {
+                    renewals
+                        .computeIfAbsent(source.key(), first -> new ArrayList<>())
+                        .add(new Acknowledgement(offset, offset + 1, Acknowledgement.Type.RENEW));
+                  }
+                }));
+    oldestAnswered = Long.MAX_VALUE;
+    if (!renewals.isEmpty()) {
+      call(ShareCall.OPEN, List.of(), renewals, ShareCall.Wish.NOTHING);
+    }
+    scheduleTick();
   }
 
   /** Copies the messages into a batch, with positions and receipts. */
@@ -207,10 +285,10 @@ final class Receiver {
       for (Record record : batch.recordList()) {
 
         int count = Objects.requireNonNull(counts.floorEntry(record.offset())).getValue();
-        Receipt receipt = new Receipt(memberId, source.key().partition(), record.offset(), count);
+        Receipt receipt = Receipt.of(memberId, source, record.offset(), count);
         copy.append(
             record.timestamp(), record.key(), record.value(), receipt.addTo(record.headers()));
-        cursor.heldByOffset.put(record.offset(), new Held(cursor.nextPosition++, count));
+        cursor.heldByOffset.put(record.offset(), new Held(cursor.nextPosition++, count, responses));
       }
     }
     // The memory for the copy was reserved with the original.
@@ -247,6 +325,11 @@ final class Receiver {
             List.of(),
             Map.of(source.key(), List.of(new Acknowledgement(offset, offset + 1, type))),
             ShareCall.Wish.NOTHING);
+    Held held = cursor(source).heldByOffset.get(offset);
+    if (held != null) {
+      held.isRenewedByClient |= type == Acknowledgement.Type.RENEW;
+      oldestAnswered = Math.min(oldestAnswered, held.response);
+    }
     if (type != Acknowledgement.Type.RENEW) {
       cursor(source).heldByOffset.remove(offset);
       room.complete(null);
@@ -261,7 +344,13 @@ final class Receiver {
       List<SharePartitionKey> partitions,
       Map<SharePartitionKey, List<Acknowledgement>> acknowledgements,
       ShareCall.Wish wish) {
-    ShareCall.Caller caller = new ShareCall.Caller(peer.id(), peer::isOpen, view.topic()::equals);
+    ShareCall.Caller caller =
+        new ShareCall.Caller(
+            peer.id(),
+            peer::isOpen,
+            view.topic()::equals,
+            /* acknowledgesFailures= */ false,
+            /* readsView= */ true);
     return broker
         .shares()
         .call(

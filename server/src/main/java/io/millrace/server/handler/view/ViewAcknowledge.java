@@ -49,7 +49,9 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers, MisdirectedClien
           "reject",
           Type.REJECT,
           "renew",
-          Type.RENEW);
+          Type.RENEW,
+          "return",
+          Type.RETURN);
   private static final ProduceLimits LIMITS = new ProduceLimits(1 << 20, 1 << 20, true, false);
   private static final int MAX_TEXT_BYTES = 100;
 
@@ -61,7 +63,7 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers, MisdirectedClien
     static final Status LOCK_ENDED =
         new Status(
             ErrorCode.INVALID_RECORD,
-            "the lock on a message has expired, so it may be delivered again");
+            "the lock on a message has ended, so another receiver may get or have it");
 
     static Status of(ErrorCode error) {
       return error == ErrorCode.INVALID_RECORD_STATE || error == ErrorCode.INVALID_REQUEST
@@ -174,7 +176,9 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers, MisdirectedClien
     if (type == null) {
       return failed(
           ErrorCode.INVALID_RECORD,
-          "the value is '" + text(record.value()) + "', expected accept, release, reject or renew");
+          "the value is '"
+              + text(record.value())
+              + "', expected accept, release, reject, renew or return");
     }
     if (receipt.partition() != source.key().partition()) {
       return failed(
@@ -184,10 +188,28 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers, MisdirectedClien
               + " was sent to partition "
               + source.key().partition());
     }
+    if (!receipt.isFor(source.key())) {
+      return failed(
+          ErrorCode.INVALID_RECORD, "the receipt is from another group, topic or cluster");
+    }
     Receiver receiver = receivers.withId(receipt.memberId());
-    return receiver == null
-        ? CompletableFuture.completedFuture(Status.LOCK_ENDED)
-        : receiver.acknowledge(source, receipt, type).thenApply(Status::of);
+    CompletableFuture<ErrorCode> answered =
+        receiver == null || receipt.leaderEpoch() != source.leaderEpoch()
+            ? CompletableFuture.completedFuture(ErrorCode.INVALID_RECORD_STATE)
+            : receiver.acknowledge(source, receipt, type);
+    return answered
+        .thenCompose(
+            error ->
+                error == ErrorCode.INVALID_RECORD_STATE && type == Type.ACCEPT
+                    ? broker
+                        .shares()
+                        .acceptLate(
+                            source.key(),
+                            receipt.memberId(),
+                            receipt.offset(),
+                            receipt.leaderEpoch())
+                    : CompletableFuture.completedFuture(error))
+        .thenApply(Status::of);
   }
 
   private static CompletableFuture<Status> failed(ErrorCode error, @Nullable String message) {

@@ -70,6 +70,19 @@ public record ViewContext(
         ErrorCode.NONE);
   }
 
+  /** How many other brokers deliver messages of the view. */
+  int otherLeaders(QueueView view) {
+    TopicImage topic = image.get().topics().topic(view.topic());
+    return topic == null
+        ? 0
+        : (int)
+            topic.partitions().stream()
+                .filter(one -> one.hasLeader() && one.leader() != nodeId)
+                .mapToInt(PartitionImage::leader)
+                .distinct()
+                .count();
+  }
+
   /** Completes after this time, unless the caller completes it earlier. */
   CompletableFuture<Void> after(long millis) {
     CompletableFuture<Void> over = new CompletableFuture<>();

@@ -1,5 +1,7 @@
 package io.millrace.server.coordinator.share.partition;
 
+import io.millrace.api.Internal;
+
 /**
  * A member's acknowledgement of the offsets from {@code from} up to, but not including, {@code to}.
  */
@@ -12,6 +14,9 @@ public record Acknowledgement(long from, long to, Type type) {
     RELEASE,
     REJECT,
     /** Renews the lock (KIP-1222). */
-    RENEW
+    RENEW,
+    /** Gives back a record that was not tried. Only views have this type; it has no number. */
+    @Internal
+    RETURN
   }
 }

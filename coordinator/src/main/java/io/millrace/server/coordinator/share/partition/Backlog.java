@@ -205,6 +205,21 @@ final class Backlog {
     return new Run(from, to, attempt);
   }
 
+  /** Makes a record unavailable until {@link #putBack}. Returns false if it was not ready. */
+  boolean withdraw(long offset, int priority) {
+    Lane lane = lanes.get(priority);
+    return lane.untried.remove(offset) || lane.retries.remove(offset);
+  }
+
+  /** Takes one record, whether it is ready or not. The record keeps blocking its key. */
+  void takeOutOfTurn(long offset) {
+    for (int priority = 0; priority < lanes.size(); priority++) {
+      withdraw(offset, priority);
+    }
+    delayed.remove(offset);
+    taken.add(offset);
+  }
+
   private int nextAttempt(Lane lane) {
     return ledger.attemptsOf(lane.retries.first()).count() + 1;
   }

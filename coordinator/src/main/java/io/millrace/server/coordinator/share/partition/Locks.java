@@ -20,6 +20,10 @@ final class Locks {
       return new Lock(newFrom, newTo, member, deliveryCount, priority, expiryMillis);
     }
 
+    Lock inAttempt(int newDeliveryCount) {
+      return new Lock(from, to, member, newDeliveryCount, priority, expiryMillis);
+    }
+
     Lock until(long newExpiryMillis) {
       return new Lock(from, to, member, deliveryCount, priority, newExpiryMillis);
     }

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.share.partition.Locks.Lock;
@@ -42,6 +43,10 @@ public final class SharePartition {
   private final ShareMetric.Values metrics;
   private final Locks locks = new Locks();
   private final RecentVerdicts verdicts = new RecentVerdicts();
+  private final BufferedRecords buffered = new BufferedRecords();
+
+  /** Taken records that an earlier holder has accepted too late. They get no further attempt. */
+  private final OffsetSet acceptedLate = new OffsetSet();
 
   /** Reserved, locked, or waiting for a commit. The lock limit counts these. */
   private final OffsetSet taken = new OffsetSet();
@@ -116,7 +121,7 @@ public final class SharePartition {
     backlog.advanceTo(wallMillis, logStart);
     for (Lock lock : locks.removeExpired(nowMillis)) {
       metrics.add(ShareMetric.LOCKS_EXPIRED, lock.size());
-      fail(lock);
+      expire(lock);
     }
     while (!rules.needsScan() && nextToScan() != OffsetSet.NONE) {
       backlog.addUnread(Math.min(logEnd, backlog.nextToScan() + rules.lookAhead()));
@@ -196,6 +201,13 @@ public final class SharePartition {
    */
   public @Nullable Reservation reserve(
       String member, int maxRecords, int rivals, boolean alone, boolean holdsSuspect) {
+    // A second copy in the same client would only make its application do the work twice.
+    List<Lock> withheld = new ArrayList<>();
+    for (Lock overdue : buffered.overdue(member)) {
+      if (backlog.withdraw(overdue.from(), overdue.priority())) {
+        withheld.add(overdue);
+      }
+    }
     long free = rules.group().maxRecordLocks() - taken.size();
     long share =
         Math.min(
@@ -209,6 +221,7 @@ public final class SharePartition {
                 alone,
                 holdsSuspect,
                 !hasTooManyFailures());
+    withheld.forEach(overdue -> backlog.putBack(overdue.from(), overdue.priority()));
     if (reserved != null && reserved.lastAttempt()) {
       // Otherwise a record that brings down its broker would be delivered forever.
       Run only = reserved.runs().get(0);
@@ -305,8 +318,10 @@ public final class SharePartition {
       }
       case RELEASE -> {
         metrics.add(ShareMetric.RECORDS_RELEASED, lock.size());
+        acceptedLate.remove(lock.from(), lock.to());
         fail(lock);
       }
+      case RETURN -> giveBack(lock);
       case REJECT -> {
         metrics.add(ShareMetric.RECORDS_REJECTED, lock.size());
         for (long offset = lock.from(); offset < lock.to(); offset++) {
@@ -337,7 +352,9 @@ public final class SharePartition {
     int count = lock.deliveryCount();
     Attempts attempts = new Attempts(count, rules.retryAtMillis(count, wallMillis), Fate.DELIVER);
     for (long offset = lock.from(); offset < lock.to(); offset++) {
-      if (rules.isLast(count)) {
+      if (acceptedLate.contains(offset)) {
+        apply(Acknowledgement.Type.ACCEPT, lock.part(offset, offset + 1));
+      } else if (rules.isLast(count)) {
         archive(offset, count, Fate.EXHAUSTED);
       } else {
         retry(offset, lock.priority(), attempts);
@@ -346,6 +363,11 @@ public final class SharePartition {
   }
 
   private void giveBack(Lock lock) {
+    if (rules.isLast(lock.deliveryCount() - 1)) {
+      // The attempt of an earlier holder was counted meanwhile, and was the last.
+      fail(lock.inAttempt(lock.deliveryCount() - 1));
+      return;
+    }
     for (long offset = lock.from(); offset < lock.to(); offset++) {
       retry(offset, lock.priority(), new Attempts(lock.deliveryCount() - 1, 0, Fate.DELIVER));
     }
@@ -361,6 +383,11 @@ public final class SharePartition {
   }
 
   private void putBack(long offset, int priority) {
+    if (acceptedLate.contains(offset)) {
+      metrics.add(ShareMetric.RECORDS_ACCEPTED, 1);
+      settle(offset, offset + 1);
+      return;
+    }
     taken.remove(offset);
     if (ledger.isOpen(offset)) {
       backlog.putBack(offset, priority);
@@ -375,8 +402,131 @@ public final class SharePartition {
   }
 
   private void forget(long from, long to) {
+    acceptedLate.remove(from, to);
     taken.remove(from, to);
     backlog.remove(from, to);
+  }
+
+  // ---- members that read a view
+
+  /** Notes that records which were just handed out may wait inside the member's client. */
+  @Internal
+  public void onBuffered(String member, List<Run> acquired) {
+    for (Run run : acquired) {
+      for (long offset = run.from(); offset < run.to(); offset++) {
+        buffered.add(member, offset);
+      }
+    }
+  }
+
+  /** Counts the attempts that were spared, because one of the records may have hung the client. */
+  @Internal
+  public void onClientGone(String member) {
+    buffered.overdue(member).forEach(this::countAttempt);
+    buffered.removeAll(member);
+  }
+
+  /** Whether any record may wait inside the member's client. */
+  @Internal
+  public boolean hasBuffered(String member) {
+    return buffered.hasAny(member);
+  }
+
+  /** The attempt of a buffered record counts only when the record turns out to have been tried. */
+  private void expire(Lock lock) {
+    if (!buffered.hasAny(lock.member())) {
+      fail(lock);
+      return;
+    }
+    for (long offset = lock.from(); offset < lock.to(); offset++) {
+      Lock one = lock.part(offset, offset + 1);
+      // A record that hangs its applications looks the same, and must not reach all of them.
+      boolean maySpare =
+          !acceptedLate.contains(offset)
+              && buffered.overdueCopies(offset) < rules.group().deliveryCountLimit();
+      if (maySpare && buffered.markOverdue(one)) {
+        giveBack(one);
+      } else {
+        buffered.remove(lock.member(), offset);
+        fail(one);
+      }
+    }
+  }
+
+  /** Like {@link #acknowledge} for one record, whose lock may have expired inside the client. */
+  @Internal
+  public ErrorCode answer(String member, long offset, Acknowledgement.Type type) {
+    boolean renews = type == Acknowledgement.Type.RENEW;
+    if (renews && !rules.group().renewEnabled()) {
+      return ErrorCode.INVALID_RECORD_STATE;
+    }
+    Lock overdue = buffered.clearOverdue(member, offset);
+    if (!renews) {
+      if (type != Acknowledgement.Type.RETURN) {
+        buffered.removeBefore(member, offset).forEach(this::countAttempt);
+      }
+      buffered.remove(member, offset);
+    }
+    if (type == Acknowledgement.Type.ACCEPT) {
+      return accept(member, offset);
+    }
+    if (overdue != null) {
+      if (type == Acknowledgement.Type.RETURN) {
+        return ErrorCode.NONE;
+      } else if (isFree(offset)) {
+        locks.add(takeAgain(overdue));
+      } else if (renews) {
+        buffered.markOverdue(overdue);
+      } else {
+        countAttempt(overdue);
+      }
+    }
+    return acknowledge(member, List.of(new Acknowledgement(offset, offset + 1, type)));
+  }
+
+  /**
+   * Accepts a record that was delivered to the member at any time, unless another member has the
+   * record now or it has become a dead letter. Report the result only when the journal is
+   * committed.
+   */
+  @Internal
+  public ErrorCode accept(String member, long offset) {
+    Lock lock = locks.at(offset);
+    if (lock == null && isFree(offset)) {
+      backlog.takeOutOfTurn(offset);
+      apply(Acknowledgement.Type.ACCEPT, new Lock(offset, offset + 1, member, 1, 0, nowMillis));
+      return ErrorCode.NONE;
+    }
+    if (lock == null ? taken.contains(offset) : !lock.member().equals(member)) {
+      // Otherwise two members whose work outlasts a lock would take the record from each other
+      // forever.
+      acceptedLate.add(offset);
+    }
+    return acknowledge(
+        member, List.of(new Acknowledgement(offset, offset + 1, Acknowledgement.Type.ACCEPT)));
+  }
+
+  private boolean isFree(long offset) {
+    return offset < logEnd
+        && ledger.isOpen(offset)
+        && !taken.contains(offset)
+        && !archiving.contains(offset);
+  }
+
+  private Lock takeAgain(Lock overdue) {
+    backlog.takeOutOfTurn(overdue.from());
+    return overdue.inAttempt(ledger.attemptsOf(overdue.from()).count() + 1).until(lockExpiry());
+  }
+
+  private void countAttempt(Lock overdue) {
+    Lock present = locks.at(overdue.from());
+    if (isFree(overdue.from())) {
+      fail(takeAgain(overdue));
+    } else if (present != null) {
+      for (Lock lock : locks.remove(present.member(), overdue.from(), overdue.to())) {
+        locks.add(lock.inAttempt(lock.deliveryCount() + 1));
+      }
+    }
   }
 
   // ---- dead letters
@@ -415,6 +565,22 @@ public final class SharePartition {
   public void onDeadLetterWritten(long offset, Attempts attempts) {
     if (ledger.attemptsOf(offset) == attempts && archiving.remove(offset)) {
       journal.record(new Change.Settle(offset, offset + 1));
+      addDeadLetters(rules.group().deadLetters().topic().isEmpty() ? 0 : 1);
+    }
+  }
+
+  /** How many dead letters were written and not redriven. */
+  @Internal
+  public long deadLetters() {
+    return ledger.deadLetters();
+  }
+
+  /** Changes the count of {@link #deadLetters}, which lacks the letters of release 1.2.0. */
+  @Internal
+  public void addDeadLetters(long change) {
+    long count = Math.max(0, ledger.deadLetters() + change);
+    if (count != ledger.deadLetters()) {
+      journal.record(new Change.Redriven(DeadLetterSource.WAITING, count));
     }
   }
 
@@ -426,6 +592,7 @@ public final class SharePartition {
     long next = ledger.redriven().getOrDefault(redrive.source(), 0L);
     List<Redrive.Letter> gone = new ArrayList<>();
     int reopened = 0;
+    int counted = 0;
     for (Redrive.Letter letter : redrive.letters()) {
       long offset = letter.originalOffset();
       if (letter.offset() < next) {
@@ -443,6 +610,7 @@ public final class SharePartition {
           && !taken.contains(offset)
           && !ledger.wasReopened(offset)
           && (archiving.remove(offset) || !ledger.isOpen(offset))) {
+        counted += ledger.isOpen(offset) ? 0 : 1;
         journal.record(new Change.Reopen(offset));
         if (backlog.isScanned(offset)) {
           backlog.scanAgain(offset);
@@ -451,6 +619,7 @@ public final class SharePartition {
       }
     }
     journal.record(new Change.Redriven(redrive.source(), next));
+    addDeadLetters(-counted);
     return new Redrive.Outcome(reopened, gone);
   }
 
@@ -463,7 +632,9 @@ public final class SharePartition {
 
   /** The estimated heap of the ledger, the locks and the ready records. */
   public long sizeInBytes() {
-    return ledger.sizeInBytes() + 120L * (locks.ranges() + verdicts.size()) + backlog.readyBytes();
+    return ledger.sizeInBytes()
+        + 120L * (locks.ranges() + verdicts.size() + buffered.size())
+        + backlog.readyBytes();
   }
 
   /** While memory is short, far fewer failed records pause the delivery of new ones. */

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.state;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.Uuid;
 
 /** A partition of a dead-letter topic. */
@@ -12,4 +13,15 @@ public record DeadLetterSource(Uuid topicId, int partition) {
 
   /** The start offset, if a fetch has chosen it and not an administrator. */
   public static final DeadLetterSource UNREAD = new DeadLetterSource(Uuid.ZERO, 1);
+
+  /** Counts the dead letters that were written and not redriven. */
+  @Internal public static final DeadLetterSource WAITING = new DeadLetterSource(Uuid.ZERO, 2);
+
+  /**
+   * Says that the records before the cursor were copied from a topic, whose id their letters have.
+   */
+  @Internal
+  public static DeadLetterSource copiedFrom(Uuid topicId) {
+    return new DeadLetterSource(topicId, -1);
+  }
 }

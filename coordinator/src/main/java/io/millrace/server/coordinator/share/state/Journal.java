@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.state;
 
+import io.millrace.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ public final class Journal {
   private Pending unsent = new Pending();
   private @Nullable Pending inFlight;
   private long sequence;
+  private long recorded;
 
   public Journal(SharePartitionKey key, StoredState loaded) {
     this.key = key;
@@ -31,9 +33,16 @@ public final class Journal {
     return loaded.ledger();
   }
 
+  /** A number that changes with the ledger, and with each load. */
+  @Internal
+  public long revision() {
+    return (loaded.stateEpoch() << 20) + recorded;
+  }
+
   /** Applies a change, and adds it to the next update. */
   public void record(Change change) {
     change.applyTo(ledger());
+    recorded++;
     List<Change> changes = unsent.changes;
     int last = changes.size() - 1;
     if (last >= 0

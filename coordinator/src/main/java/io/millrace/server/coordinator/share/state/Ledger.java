@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.state;
 
+import io.millrace.api.Internal;
 import io.millrace.server.coordinator.RecordBytes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,7 +79,7 @@ public final class Ledger {
   }
 
   public Attempts attemptsOf(long offset) {
-    return attempts.getOrDefault(offset, Attempts.NONE);
+    return attempts.isEmpty() ? Attempts.NONE : attempts.getOrDefault(offset, Attempts.NONE);
   }
 
   /** The open records that have been delivered, in the order of their offsets. A view. */
@@ -93,6 +94,7 @@ public final class Ledger {
   public Map<DeadLetterSource, Long> redriven() {
     Map<DeadLetterSource, Long> cursors = new HashMap<>(redriven);
     cursors.remove(DeadLetterSource.LOST);
+    cursors.remove(DeadLetterSource.WAITING);
     cursors.computeIfPresent(
         DeadLetterSource.UNREAD, (source, start) -> start == end ? start : null);
     return Map.copyOf(cursors);
@@ -103,6 +105,12 @@ public final class Ledger {
     return redriven.getOrDefault(DeadLetterSource.LOST, 0L);
   }
 
+  /** How many dead letters were written and not redriven. */
+  @Internal
+  public long deadLetters() {
+    return redriven.getOrDefault(DeadLetterSource.WAITING, 0L);
+  }
+
   /** The estimated heap of the contents. */
   public long sizeInBytes() {
     return open.sizeInBytes() + 100L * (attempts.size() + redriven.size() + reopened.size());
@@ -111,6 +119,15 @@ public final class Ledger {
   /** Whether a redrive has already followed the record's last failure. Knows only recent ones. */
   public boolean wasReopened(long offset) {
     return reopened.contains(offset);
+  }
+
+  /** The first settled offset at or after the given one, but at most the end. */
+  long endOfOpen(long from) {
+    return open.nextMissing(from, end);
+  }
+
+  List<Long> reopened() {
+    return List.copyOf(reopened);
   }
 
   void startAt(long offset) {
@@ -173,7 +190,17 @@ public final class Ledger {
     Ledger ledger = new Ledger();
     ledger.end = in.readLong();
     ledger.open.read(in);
-    in.readList(true, Change::read).forEach(change -> change.applyTo(ledger));
+    for (Change change : in.readList(true, Change::read)) {
+      // A ledger can come from another cluster, and other changes could open any number of offsets.
+      if (!(change instanceof Change.Redriven
+          || (change instanceof Change.Open tried
+              && ledger.open.contains(tried.offset())
+              && tried.offset() < ledger.end))) {
+        throw new IllegalArgumentException(
+            "a ledger that ends at " + ledger.end + " has " + change);
+      }
+      change.applyTo(ledger);
+    }
     ledger.reopened.addAll(in.readList(true, RecordBytes::readLong));
     return ledger;
   }

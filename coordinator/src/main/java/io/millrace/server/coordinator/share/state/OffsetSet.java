@@ -68,8 +68,14 @@ public final class OffsetSet {
     return limit;
   }
 
+  // A scan calls this for every record, so it does not count the bits of the page.
   public void add(long offset) {
-    add(offset, offset + 1);
+    BitSet page = pages.computeIfAbsent(baseOf(offset), first -> new BitSet(PAGE));
+    int bit = (int) (offset % PAGE);
+    if (!page.get(bit)) {
+      page.set(bit);
+      size++;
+    }
   }
 
   public void add(long from, long to) {
@@ -124,6 +130,10 @@ public final class OffsetSet {
     for (int left = in.readVarint(); left > 0; left--) {
       long base = in.readLong();
       BitSet page = BitSet.valueOf(in.readBytes(true));
+      if (base < 0 || base % PAGE != 0 || page.length() > PAGE) {
+        throw new IllegalArgumentException(
+            "a page has " + page.length() + " offsets from " + base + " on");
+      }
       pages.put(base, page);
       size += page.cardinality();
     }

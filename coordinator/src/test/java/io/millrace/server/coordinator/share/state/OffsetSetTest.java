@@ -17,7 +17,9 @@ class OffsetSetTest {
       int from = random.nextInt(8_000);
       int to = from + random.nextInt(random.nextBoolean() ? 3 : 3_000);
       boolean add = random.nextBoolean();
-      if (add) {
+      if (add && to == from + 1) {
+        set.add(from);
+      } else if (add) {
         set.add(from, to);
       } else {
         set.remove(from, to);

@@ -59,6 +59,7 @@ export function queuePage(view, group, topic) {
         "In flight": count(queue.inFlight),
         Delayed: count(queue.delayed),
         "Blocked by key": count(queue.blocked),
+        "Dead letters": count(queue.deadLetters),
         Receivers: count(queue.receivers),
       }),
       card("Oldest messages", mayReadMessages ? oldestMessages() : needsRead(topic), partitionChoice(view, partitions)),

@@ -17,6 +17,7 @@ const COLUMNS = [
   ["In flight", (queue) => count(queue.inFlight), "number", "inFlight"],
   ["Delayed", (queue) => count(queue.delayed), "number optional"],
   ["Oldest", (queue) => duration(queue.oldestAgeMs), "number", "oldestAgeMs"],
+  ["Dead letters", (queue) => count(queue.deadLetters), "number optional"],
 ];
 
 /** @type {Page} */

@@ -1,0 +1,142 @@
+package io.millrace.tools.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Admin;
+import io.millrace.client.NewTopic;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.Serializers;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The workers in {@code examples/queue-workers}, on three brokers, with jobs that outlast a lock.
+ */
+@Timeout(180)
+@Tag("thorough")
+class SlowQueueWorkersIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @TempDir static Path directory;
+  private static EmbeddedCluster cluster;
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        EmbeddedCluster.start(
+            directory,
+            3,
+            Map.of(
+                "offsets.topic.num.partitions", "1",
+                "share.coordinator.state.topic.num.partitions", "1",
+                "group.share.min.record.lock.duration.ms", "1000",
+                "group.share.record.lock.duration.ms", "4000",
+                "group.initial.rebalance.delay.ms", "0",
+                "slow.broker.detection.enable", "false"),
+            NodeEnvironment.ofProcess());
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KAFKA_PYTHON, kafka_python_worker.py",
+    "CONFLUENT_PYTHON, librdkafka_worker.py",
+    "KAFKAJS, kafkajs_worker.js"
+  })
+  void stoppedWorker_finishesItsSlowJob_andHandsOverTheOthersWithAllTheirAttempts(
+      ForeignClient client, String script) throws Exception {
+    client.assumeInstalled();
+    String topic = client.name();
+    Path output = directory.resolve(topic);
+    List<Process> workers = new ArrayList<>();
+    try (Admin admin = Admin.builder().bootstrapServers(cluster.address(1)).build()) {
+      sendOneJobToEachBroker(admin, topic);
+      Process slow = startWorker(script, topic, 6, output);
+      workers.add(slow);
+      Await.until(
+          "the slow worker has all jobs",
+          PATIENCE,
+          () ->
+              admin.describeQueue(topic, topic).join().stream()
+                  .allMatch(one -> one.inFlight() == one.depth()));
+      // This worker would take every job whose lock expires.
+      workers.add(startWorker(script, topic, 0, output));
+      Await.until("a job is done", PATIENCE, () -> !lines(output, "accept").isEmpty());
+      slow.destroy();
+
+      assertThat(slow.waitFor()).isZero();
+      Await.until("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
+    } finally {
+      workers.forEach(Process::destroyForcibly);
+    }
+    assertThat(lines(output, "accept"))
+        .containsExactlyInAnyOrder(
+            "accept 1 attempt 1", "accept 2 attempt 1", "accept 3 attempt 1");
+    assertThat(lines(output, "result")).hasSize(3);
+    assertThat(lines(output, "return")).isNotEmpty();
+  }
+
+  private static void sendOneJobToEachBroker(Admin admin, String topic) {
+    admin
+        .createTopic(NewTopic.of(topic, 3, 1).withConfigs(Map.of("share.headers.enable", "true")))
+        .join();
+    try (var producer =
+        Producer.builder(Serializers.string(), Serializers.string())
+            .bootstrapServers(cluster.address(1))
+            .build()) {
+      for (int i = 0; i < 3; i++) {
+        producer
+            .send(new ProducerRecord<>(topic, i, null, "key", Integer.toString(i + 1), List.of()))
+            .join();
+      }
+    }
+    admin.createQueue(topic, topic).join();
+  }
+
+  private static Process startWorker(String script, String topic, int jobSeconds, Path output)
+      throws IOException {
+    var builder =
+        new ProcessBuilder(
+            script.endsWith(".js") ? "node" : ForeignClient.PYTHON,
+            "../examples/queue-workers/" + script,
+            cluster.address(1),
+            "__queue." + topic);
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "NODE_PATH",
+                ForeignClient.KAFKAJS_HOME.resolve("node_modules").toString(),
+                "JOB_SECONDS",
+                Integer.toString(jobSeconds),
+                "RENEW_SECONDS",
+                "0.5"));
+    return builder
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+
+  private static List<String> lines(Path output, String prefix) throws IOException {
+    return Files.readAllLines(output).stream().filter(line -> line.startsWith(prefix)).toList();
+  }
+}
