@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.api.Internal;
 import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  *     reached
  * @param warnings what differs between the clusters but allows a switch, such as ACLs that are not
  *     copied
+ * @param notes what the problems and warnings say, for programs
  */
 public record LinkDescription(
     NewLink settings,
@@ -22,18 +24,43 @@ public record LinkDescription(
     List<Group> groups,
     long groupSyncAgeMs,
     List<String> problems,
-    List<String> warnings) {
+    List<String> warnings,
+    @Internal List<Note> notes) {
 
   /** The warning of a link whose coordinating broker has not finished a round, or is silent. */
   @Internal
   public static final String NOT_COMPARED =
       "configs, groups, ACLs and quotas have not been compared yet. Try again shortly";
 
+  @Internal
   public LinkDescription {
     topics = List.copyOf(topics);
     groups = List.copyOf(groups);
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
+    notes = notes.isEmpty() ? notesOfOlderBroker(problems, warnings) : List.copyOf(notes);
+  }
+
+  /** A link whose problems may concern any topic. */
+  public LinkDescription(
+      NewLink settings,
+      String sourceClusterId,
+      boolean active,
+      List<Topic> topics,
+      List<Group> groups,
+      long groupSyncAgeMs,
+      List<String> problems,
+      List<String> warnings) {
+    this(
+        settings,
+        sourceClusterId,
+        active,
+        topics,
+        groups,
+        groupSyncAgeMs,
+        problems,
+        warnings,
+        List.of());
   }
 
   /** A link without warnings. */
@@ -50,6 +77,56 @@ public record LinkDescription(
 
   public String name() {
     return settings.name();
+  }
+
+  /**
+   * Whether a note of this kind may concern one of the topics. No topics stand for the whole link.
+   */
+  @Internal
+  public boolean has(Note.Kind kind, List<String> topicNames) {
+    return notes.stream()
+        .anyMatch(
+            note ->
+                note.kind == kind
+                    && (topicNames.isEmpty()
+                        || note.topic.isEmpty()
+                        || topicNames.contains(note.topic)));
+  }
+
+  /** Brokers up to release 1.2.0 send only sentences, whose wording can no longer change. */
+  private static List<Note> notesOfOlderBroker(List<String> problems, List<String> warnings) {
+    List<Note> notes = new ArrayList<>();
+    if (!problems.isEmpty()) {
+      notes.add(new Note(Note.Kind.PROBLEM, ""));
+    }
+    if (warnings.contains(NOT_COMPARED)) {
+      notes.add(new Note(Note.Kind.NOT_COMPARED, ""));
+    }
+    if (warnings.stream().anyMatch(text -> text.contains(": the link leaves it out"))) {
+      notes.add(new Note(Note.Kind.EXCLUDED, ""));
+    }
+    return List.copyOf(notes);
+  }
+
+  /**
+   * A fact on which commands decide.
+   *
+   * @param topic empty if the note may concern any topic
+   */
+  @Internal
+  public record Note(Kind kind, String topic) {
+    public enum Kind {
+      PROBLEM,
+      /**
+       * The link leaves out a topic that has a mirror, which is then missing from the link's
+       * topics.
+       */
+      EXCLUDED,
+      /** The coordinating broker has not finished a round, or is silent. */
+      NOT_COMPARED,
+      /** A kind of a later version. */
+      UNKNOWN
+    }
   }
 
   /** The state of a topic. */

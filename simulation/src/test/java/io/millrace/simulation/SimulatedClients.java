@@ -24,10 +24,12 @@ import io.millrace.client.NewTopic;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.OffsetAndTimestamp;
 import io.millrace.client.OffsetSpec;
+import io.millrace.client.PartitionProducer;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.TransactionListings;
 import io.millrace.client.network.LinkUse;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
@@ -387,6 +389,18 @@ final class SimulatedClients implements ClusterClients {
     }
     to.commit(group, id, offset);
     return true;
+  }
+
+  /** The simulated producers have no coordinator, and end their transactions themselves. */
+  CompletableFuture<TransactionListings> listTransactions() {
+    return CompletableFuture.completedFuture(new TransactionListings(List.of(), Map.of()));
+  }
+
+  Map<TopicPartition, CompletableFuture<List<PartitionProducer>>> describeProducers(
+      Collection<TopicPartition> partitions) {
+    Map<TopicPartition, CompletableFuture<List<PartitionProducer>>> none = new HashMap<>();
+    partitions.forEach(id -> none.put(id, CompletableFuture.completedFuture(List.of())));
+    return none;
   }
 
   // ---- for a reversal

@@ -258,7 +258,13 @@ record LinkOperations(PrivateCalls calls) {
         groups,
         link.groupSyncAgeMs(),
         link.problems(),
-        link.warnings());
+        link.warnings(),
+        link.notes().stream()
+            .map(
+                note ->
+                    new LinkDescription.Note(
+                        constant(note.kind(), LinkDescription.Note.Kind.UNKNOWN), note.topic()))
+            .toList());
   }
 
   private static LinkDescription.Topic read(DescribeLinksResponse.LinkedTopic topic) {

@@ -19,6 +19,7 @@ import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeLinksResponse;
 import io.millrace.protocol.message.DescribeLinksResponse.DescribedLink;
+import io.millrace.protocol.message.DescribeLinksResponse.LinkNote;
 import io.millrace.protocol.message.DescribeLinksResponse.LinkedGroup;
 import io.millrace.protocol.message.DescribeLinksResponse.LinkedPartition;
 import io.millrace.protocol.message.DescribeLinksResponse.LinkedTopic;
@@ -79,10 +80,12 @@ record LinkDescriber(LocalCluster local, Permissions user) {
                 statuses));
       }
     }
+    List<LinkNote> typed = typedNotes(link, image, notes);
     boolean hasSwitched = LinksImage.topics(image, link, Mirror.State::isBeforeSwitch).isEmpty();
     List<String> warnings = new ArrayList<>(texts(notes, note -> note.kind() == Kind.NOTICE));
     if (report.equals(SyncReport.UNKNOWN) && !hasSwitched) {
       warnings.add(LinkDescription.NOT_COMPARED);
+      typed.add(new LinkNote(LinkDescription.Note.Kind.NOT_COMPARED.name(), ""));
     }
     Link.Settings settings = link.settings();
     return DescribedLink.builder()
@@ -98,12 +101,8 @@ record LinkDescriber(LocalCluster local, Permissions user) {
         .sourceClusterId(link.sourceClusterId())
         .active(link.active())
         .groupSyncAgeMs(report.groupSyncAgeMs(local.clock()))
-        .problems(
-            texts(
-                notes,
-                note ->
-                    note.kind().isProblem()
-                        || (note.kind() == Kind.WAITING && note.topic().isEmpty())))
+        .problems(texts(notes, LinkDescriber::isProblem))
+        .notes(typed)
         .warnings(warnings)
         .topics(topics)
         .groups(
@@ -117,6 +116,25 @@ record LinkDescriber(LocalCluster local, Permissions user) {
                             group.groupId(), group.state().name(), detail(group, report)))
                 .toList())
         .build();
+  }
+
+  private static boolean isProblem(Note note) {
+    return note.kind().isProblem() || (note.kind() == Kind.WAITING && note.topic().isEmpty());
+  }
+
+  private List<LinkNote> typedNotes(Link link, MetadataImage image, List<Note> notes) {
+    List<LinkNote> typed = new ArrayList<>();
+    notes.stream()
+        .filter(LinkDescriber::isProblem)
+        .map(Note::topic)
+        .distinct()
+        .forEach(topic -> typed.add(new LinkNote(LinkDescription.Note.Kind.PROBLEM.name(), topic)));
+    for (Mirrored topic : LinksImage.topics(image, link.name(), Mirror.State::isBeforeSwitch)) {
+      if (link.leavesOut(topic) && user.sees(topic.name())) {
+        typed.add(new LinkNote(LinkDescription.Note.Kind.EXCLUDED.name(), topic.name()));
+      }
+    }
+    return typed;
   }
 
   /** What holds for many topics is said once. */

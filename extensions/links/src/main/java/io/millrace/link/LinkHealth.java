@@ -52,7 +52,9 @@ record LinkHealth(LinkRuntime runtime) implements NodeFindings.Source, ServerMet
                     .formatted(topic.mirror().link(), topic.name(), topic.mirror().reason())));
       }
     }
-    runtime.links().forEach((name, link) -> reportSync(name, link.report(), out));
+    runtime
+        .links()
+        .forEach((name, link) -> reportSync(name, link.report(), link.minGroupSyncAgeMs(), out));
   }
 
   private void reportLag(Mirrored topic, List<MirrorStatus> led, Consumer<Finding> out) {
@@ -85,7 +87,7 @@ record LinkHealth(LinkRuntime runtime) implements NodeFindings.Source, ServerMet
     out.accept(Check.LINK_LAG.found(Subject.ofTopic(topic.name()), cause));
   }
 
-  private void reportSync(String link, SyncReport report, Consumer<Finding> out) {
+  private void reportSync(String link, SyncReport report, long ageMs, Consumer<Finding> out) {
     MetadataImage image = runtime.image();
     Link stored = image.links().byName().get(link);
     if (stored == null) {
@@ -107,7 +109,6 @@ record LinkHealth(LinkRuntime runtime) implements NodeFindings.Source, ServerMet
     if (!isCopying(link)) {
       return;
     }
-    long ageMs = report.groupSyncAgeMs(runtime.local.clock());
     if (ageMs > Comparison.MAX_LAG_MS) {
       for (String topic : report.awaitedTopics()) {
         out.accept(
@@ -149,7 +150,7 @@ record LinkHealth(LinkRuntime runtime) implements NodeFindings.Source, ServerMet
             (name, link) -> {
               statuses.ifPresent(all -> collectLag(name, all, out));
               out.accept(Metric.LINK_FETCHED_BYTES.with(name).at(link.fetcher.fetchedBytes()));
-              long ageMs = link.report().groupSyncAgeMs(runtime.local.clock());
+              long ageMs = link.minGroupSyncAgeMs();
               if (ageMs >= 0 && isCopying(name)) {
                 out.accept(Metric.LINK_GROUP_SYNC_AGE_SECONDS.with(name).at(ageMs));
               }

@@ -153,10 +153,15 @@ record ReversalPlan(Round round, Consumer<String> warnings) {
             .toList();
     var ends = round.local().client().ends(partitions, IsolationLevel.READ_UNCOMMITTED, PATIENCE);
     var reversal = new Reversal(round.local(), topic);
-    if (!reversal.canContinue(partitions.stream().map(id -> ends.getOrDefault(id, -1L)).toList())) {
+    // The marker of such a transaction will move the end.
+    boolean hadTransactions =
+        topic.mirror().ends().stream().anyMatch(end -> end.openTransactions() > 0);
+    if (hadTransactions
+        || !reversal.canContinue(
+            partitions.stream().map(id -> ends.getOrDefault(id, -1L)).toList())) {
       round.local().requireDeletion();
       warnings.accept(
-          "topic %s does not end where the switch happened. Its later records are saved in %s, and it is replaced by a new copy. Groups that the link does not copy lose their offsets in it"
+          "topic %s does not end where the switch happened. Its open transactions are aborted, its later records are saved in %s, and it is replaced by a new copy. Groups that the link does not copy lose their offsets in it"
               .formatted(topic.name(), reversal.sideTopic()));
     }
   }

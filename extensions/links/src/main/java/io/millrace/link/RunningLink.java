@@ -70,6 +70,15 @@ final class RunningLink {
     return running == null ? SyncReport.UNKNOWN : running.report();
   }
 
+  /** -1 unless this broker coordinates the link, and the link copies groups. */
+  long minGroupSyncAgeMs() {
+    LinkSync running = sync;
+    Link link = local.image().links().byName().get(name);
+    return running == null || link == null || link.settings().groups().isEmpty()
+        ? -1
+        : running.minGroupSyncAgeMs();
+  }
+
   SourceOffsets sourceOffsets() {
     LinkSync running = sync;
     return running == null ? SourceOffsets.UNKNOWN : running.sourceOffsets();

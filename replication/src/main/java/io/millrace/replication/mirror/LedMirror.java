@@ -111,7 +111,10 @@ final class LedMirror {
               boolean waits =
                   step.state() == Mirror.State.REVERSING
                       && log.lastStableOffset() < log.logEndOffset();
-              problem = waits ? "a transaction is still open" : "";
+              problem =
+                  waits
+                      ? "a transaction is still open. If it stays, use 'millrace transactions abort --hanging'"
+                      : "";
               doneVersion =
                   waits || !writes.replica().leads(writes.leaderEpoch()) ? -1 : step.version();
             },

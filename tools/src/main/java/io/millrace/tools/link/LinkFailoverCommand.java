@@ -7,7 +7,11 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,7 +47,7 @@ final class LinkFailoverCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       if (!confirmation.hasYes()) {
         LinkDescription before = mirrors.describe(cluster, admin);
-        LinkOutput.describe(console, before, true);
+        show(admin, before, shown -> LinkOutput.describe(console, shown, true));
         String effect =
             "A failover gives up the records that are not copied yet, and aborts open transactions.";
         if (Preview.stops(console, confirmation, effect)) {
@@ -54,7 +58,7 @@ final class LinkFailoverCommand implements Callable<Integer> {
       LinkDescription link =
           progress.await(
               cluster, admin.failOverLink(mirrors.link(), mirrors.topics(), conflicts, progress));
-      LinkOutput.switched(console, mirrors.narrow(link));
+      show(admin, mirrors.narrow(link), shown -> LinkOutput.switched(console, shown));
       console.say(
           "Failed over "
               + mirrors.text()
@@ -64,6 +68,22 @@ final class LinkFailoverCommand implements Callable<Integer> {
           "Exactly-once does not hold across a failover: groups repeat input, and a transaction may have arrived in part.");
       console.say("Applications that store their own offsets must not start above COPIED TO.");
       return ExitCode.OK;
+    }
+  }
+
+  private void show(Admin admin, LinkDescription link, Consumer<LinkDescription> asText) {
+    List<QueueRepeats> queues = QueueRepeats.of(admin, link);
+    if (console.json()) {
+      Map<String, @Nullable Object> json = LinkJson.link(link);
+      json.put("queues", queues == null ? null : queues.stream().map(QueueRepeats::json).toList());
+      console.printJson(json);
+      return;
+    }
+    asText.accept(link);
+    if (queues == null) {
+      console.say("Queues can repeat finished messages. To see how many wait: millrace queue list");
+    } else {
+      queues.forEach(queue -> console.say(queue.text()));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.tools.link;
 
 import io.millrace.client.LinkDescription;
 import io.millrace.client.LinkDescription.GroupState;
+import io.millrace.client.LinkDescription.Note.Kind;
 import io.millrace.client.LinkDescription.State;
 import io.millrace.client.PromoteOptions.Conflicts;
 import io.millrace.tools.cli.Console;
@@ -30,7 +31,9 @@ final class LinkVerdict {
 
   /** For a command whose success says that a promotion is safe, and so needs a comparison. */
   static int afterComparison(LinkDescription link, List<String> topics, Conflicts choice) {
-    return LinkNotes.isCompared(link) ? exitCode(link, topics, choice) : ExitCode.NOT_HEALTHY;
+    return link.has(Kind.NOT_COMPARED, topics)
+        ? ExitCode.NOT_HEALTHY
+        : exitCode(link, topics, choice);
   }
 
   static int exitCode(LinkDescription link) {
@@ -44,7 +47,7 @@ final class LinkVerdict {
    */
   static int exitCode(LinkDescription link, List<String> topics, Conflicts choice) {
     boolean isHealthy =
-        link.problems().stream().noneMatch(problem -> LinkNotes.concerns(problem, topics))
+        !link.has(Kind.PROBLEM, topics)
             && link.topics().stream().noneMatch(topic -> topic.state() == State.STOPPED)
             && uncopiedGroups(link).stream().allMatch(group -> settles(choice, group.state()));
     return isHealthy ? ExitCode.OK : ExitCode.NOT_HEALTHY;

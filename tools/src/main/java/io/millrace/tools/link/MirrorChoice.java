@@ -2,6 +2,7 @@ package io.millrace.tools.link;
 
 import io.millrace.client.Admin;
 import io.millrace.client.LinkDescription;
+import io.millrace.client.LinkDescription.Note.Kind;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
@@ -48,7 +49,7 @@ final class MirrorChoice {
   LinkDescription describeCompared(ClusterOptions cluster, Admin admin) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
     LinkDescription found = describe(cluster, admin);
-    while (!LinkNotes.isCompared(found) && System.nanoTime() - deadline < 0) {
+    while (found.has(Kind.NOT_COMPARED, List.of()) && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(PAUSE_NANOS);
       found = describe(cluster, admin);
     }
@@ -69,7 +70,7 @@ final class MirrorChoice {
 
   private static boolean isExcluded(LinkDescription link, String name) {
     return link.topics().stream().noneMatch(topic -> topic.name().equals(name))
-        && LinkNotes.isExcludedMirror(link, name);
+        && link.has(Kind.EXCLUDED, List.of(name));
   }
 
   LinkDescription narrow(LinkDescription whole) {
@@ -87,7 +88,8 @@ final class MirrorChoice {
         whole.groups(),
         whole.groupSyncAgeMs(),
         whole.problems(),
-        whole.warnings());
+        whole.warnings(),
+        whole.notes());
   }
 
   private LinkDescription.Topic find(LinkDescription whole, String name) {

@@ -68,6 +68,21 @@ class LinkCommandTest {
   }
 
   @Test
+  void failover_saysHowManyMessagesOfAQueueCanRepeat() {
+    succeed(main, "queue send jobs reminder --delay 1d");
+    succeed(main, "queue send jobs one two");
+    succeed(standby, "link create jobs --topics jobs --from " + main.bootstrap());
+    Await.until(
+        "the queue",
+        Duration.ofMinutes(1),
+        () ->
+            standby.run("link failover jobs --dry-run --json").out().contains("\"maxRepeated\":2"));
+
+    assertThat(succeed(standby, "link failover jobs --yes"))
+        .contains("Queue jobs of group jobs can repeat up to 2 messages");
+  }
+
+  @Test
   void failoverAfterATrial_asksWhoseOffsetsCount() {
     mirror("tried");
     commit(main, "tried", 0);

@@ -3,6 +3,7 @@ package io.millrace.tools.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.LinkDescription;
+import io.millrace.client.LinkDescription.Note.Kind;
 import io.millrace.client.NewLink;
 import io.millrace.client.PromoteOptions.Conflicts;
 import io.millrace.tools.cli.ExitCode;
@@ -13,21 +14,31 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LinkVerdictTest {
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "topic orders: refused | 4",
-        "topics clicks, orders: refused | 4",
-        "topics clicks, views and 5 more: refused | 4",
-        "cannot reach the source: refused | 4",
-        "topic orders2: refused | 0",
-        "topics clicks, views: topic orders: refused | 0"
-      })
-  void problem_countsIfItMayConcernAChosenTopic(String problem, int code) {
-    LinkDescription link = link(List.of(problem), List.of());
+  @CsvSource({"orders, 4", "'', 4", "orders2, 0"})
+  void problem_countsIfItMayConcernAChosenTopic(String topic, int code) {
+    var notes = List.of(new LinkDescription.Note(Kind.PROBLEM, topic));
+    var link =
+        new LinkDescription(
+            NewLink.of("old", "kafka1:9092"),
+            "id",
+            true,
+            List.of(),
+            List.of(),
+            -1,
+            List.of("in any words"),
+            List.of(),
+            notes);
 
     assertThat(LinkVerdict.exitCode(link, List.of("orders"), Conflicts.REFUSE)).isEqualTo(code);
     assertThat(LinkVerdict.exitCode(link)).isEqualTo(ExitCode.NOT_HEALTHY);
+  }
+
+  @Test
+  void problemFromAnOlderBroker_countsForEveryTopic() {
+    LinkDescription link = link(List.of("topic clicks: refused"), List.of());
+
+    assertThat(LinkVerdict.exitCode(link, List.of("orders"), Conflicts.REFUSE))
+        .isEqualTo(ExitCode.NOT_HEALTHY);
   }
 
   @Test

@@ -25,6 +25,8 @@ import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.message.PrivateRequest;
+import io.millrace.protocol.message.PrivateResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionConfig;
@@ -131,6 +133,21 @@ public final class Cluster implements AutoCloseable {
   CompletableFuture<ResponseMessage> ask(
       BrokerInfo broker, LinkUse use, RequestMessage request, Duration timeout) {
     return clients.ask(broker, use, request, timeout);
+  }
+
+  /** Sends a request that can be repeated to one broker. Fails if the answer has an error. */
+  @Internal
+  public CompletableFuture<PrivateResponse> call(BrokerInfo broker, PrivateRequest request) {
+    return ask(broker, LinkUse.REQUESTS, request, TIMEOUT)
+        .thenApply(
+            message -> {
+              var answer = (PrivateResponse) message;
+              if (answer.errorCode() != 0) {
+                throw new MillraceException(
+                    ErrorCode.forCode(answer.errorCode()), String.valueOf(answer.errorMessage()));
+              }
+              return answer;
+            });
   }
 
   /** The partitions that do not answer within the time are left out. */

@@ -42,6 +42,11 @@ interface Clusters {
   /** Returns the errors, by group. Leaves out the topics that have switched meanwhile. */
   Map<String, ErrorCode> write(List<GroupWrite> writes);
 
+  /** Follows the writes of a decision. Returns whether the queues let a promotion switch. */
+  default boolean copyQueues(Observation now, Decision decision) {
+    return true;
+  }
+
   /** Stops the writes to these mirrors' sources. Returns why that is not possible, or null. */
   @Nullable String fence(Map<Uuid, Long> versions);
 

@@ -40,6 +40,11 @@ record FailoverPlan(GroupWrite write, boolean needsChoice, boolean isUnknown) {
       Uuid topic = mirrors.get(id.topic());
       Offset copy = topic == null ? null : safe.offsets().get(new Place(topic, id.partition()));
       long offset = commit.getValue().offset();
+      if (copy != null && group.isShareGroup() && !group.hasMembers()) {
+        // Writing the start offset reopens the later messages, which a trial may have taken or the
+        // source may have redriven.
+        commits.put(id, new OffsetAndMetadata(offset));
+      }
       if (topic == null || offset <= (copy == null ? 0 : copy.offset())) {
         continue;
       }

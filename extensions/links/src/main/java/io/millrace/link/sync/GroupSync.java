@@ -38,6 +38,7 @@ final class GroupSync {
 
   private List<String> awaited = List.of();
   private long copiedMs = -1;
+  private List<Observation.Topic> topics = List.of();
 
   List<Group> states() {
     return plans.values().stream().map(Plan::state).toList();
@@ -46,6 +47,11 @@ final class GroupSync {
   /** The topics that hold back the offsets of groups. */
   List<String> awaited() {
     return awaited;
+  }
+
+  /** The topics as the last round saw them; none if it had no need or no way to look. */
+  List<Observation.Topic> topics() {
+    return topics;
   }
 
   long copiedMs() {
@@ -65,6 +71,7 @@ final class GroupSync {
    * @param publish runs before a promotion is refused, because its command then shows the states
    */
   void round(Clusters clusters, Observation.Settings settings, List<Note> notes, Runnable publish) {
+    topics = List.of();
     boolean readsGroups = clusters.copies() && !clusters.link().settings().groups().isEmpty();
     if (!readsGroups && clusters.link().promotion() == null) {
       memory = Memory.NONE;
@@ -74,6 +81,7 @@ final class GroupSync {
       return;
     }
     Observation now = observe(clusters, settings, readsGroups);
+    topics = now.topics();
     Decision decision = Decision.of(memory, results, now);
     memory = decision.memory();
     notes.addAll(decision.promotion().notes());
@@ -87,7 +95,7 @@ final class GroupSync {
           .forEach(plan -> plans.put(plan.id(), plan));
       publish.run();
     }
-    act(clusters, decision);
+    act(clusters, decision, now);
     if (readsGroups) {
       show(decision, now);
     }
@@ -163,7 +171,7 @@ final class GroupSync {
     }
   }
 
-  private void act(Clusters clusters, Decision decision) {
+  private void act(Clusters clusters, Decision decision, Observation now) {
     results = new Results(results.errors(), results.fenced(), false);
     clusters.ledger().put(Section.OFFSETS, decision.offsets());
     clusters.ledger().put(Section.ALL_GROUPS, decision.completeTopics());
@@ -184,12 +192,13 @@ final class GroupSync {
         (verdict.step() == Step.COPY_LAST || verdict.step() == Step.SWITCH)
             && verdict.groups().stream().noneMatch(errors::containsKey);
     results = new Results(errors, results.fenced(), copiedLast);
+    boolean hasQueues = clusters.copyQueues(now, decision);
     switch (verdict.step()) {
       case WAIT, COPY_LAST -> {}
       case REFUSE -> clusters.endPromotion(verdict.versions(), verdict.refusal());
       case FENCE -> fence(clusters, verdict.versions());
       case SWITCH -> {
-        if (copiedLast) {
+        if (copiedLast && hasQueues) {
           clusters.endPromotion(verdict.versions(), null);
         }
       }

@@ -1,5 +1,6 @@
 package io.millrace.link.sync;
 
+import io.millrace.api.Internal;
 import io.millrace.link.cluster.Cluster;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Statuses;
@@ -47,9 +48,12 @@ public final class LinkSync {
   private final GroupSync groups = new GroupSync();
   private final FirstCopies firstCopies = new FirstCopies();
   private final SourceWatch sourceWatch = new SourceWatch();
+  private final OpenTransactions transactions = new OpenTransactions();
+  private final long startedMs;
   private final List<Note> settingsNotes = new ArrayList<>();
   private final List<Note> uncopiedNotes = new ArrayList<>();
   private final Map<Reversal.Tail, Long> savedTails = new HashMap<>();
+  private final Map<QueueCopy.Key, Long> copiedQueues = new HashMap<>();
   private @Nullable Link lastLink;
   private @Nullable Set<Uuid> lastMirrors;
   private long rounds;
@@ -58,6 +62,17 @@ public final class LinkSync {
 
   public LinkSync(LocalCluster local) {
     this.local = local;
+    this.startedMs = local.clock().wallMillis();
+  }
+
+  /**
+   * The least age of the copied offsets. A new coordinator knows only that they predate its start.
+   * Any thread.
+   */
+  @Internal
+  public long minGroupSyncAgeMs() {
+    long ageMs = report.groupSyncAgeMs(local.clock());
+    return ageMs >= 0 ? ageMs : Math.max(0, local.clock().wallMillis() - startedMs);
   }
 
   public SyncReport report() {
@@ -149,10 +164,16 @@ public final class LinkSync {
     attempt(notes, "look for late writes", () -> sourceWatch.check(round));
     attempt(notes, "store the progress", () -> storeProgress(round));
     attempt(notes, "store the end of first copies", () -> endFirstCopies(round));
+    var clusters = new LiveClusters(round, Map.copyOf(copiedQueues), copiedQueues);
+    copiedQueues.clear();
     attempt(
         notes,
         round.link().promotion() == null ? "copy the groups" : "copy the groups and promote",
-        () -> groups.round(new LiveClusters(round), settings, notes, () -> publish(notes)));
+        () -> groups.round(clusters, settings, notes, () -> publish(notes)));
+    attempt(
+        notes,
+        "name the open transactions",
+        () -> transactions.report(round, groups.topics(), groups.awaited()));
   }
 
   private void compareSettings(Round round) {

@@ -34,8 +34,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The real clusters, during one round. */
-record LiveClusters(Round round) implements Clusters {
+/**
+ * The real clusters, during one round.
+ *
+ * @param queuesBefore what the last round has left in {@code queues}; see {@link QueueCopy}
+ */
+record LiveClusters(
+    Round round, Map<QueueCopy.Key, Long> queuesBefore, Map<QueueCopy.Key, Long> queues)
+    implements Clusters {
 
   /** One partition without a leader must not delay a round for long. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -84,7 +90,9 @@ record LiveClusters(Round round) implements Clusters {
   public List<Topic> topics() {
     var view = MovedTopics.hide(round.source().view(null).join(), round.local().image(), ledger());
     return new LiveClusters(
-            new Round(round.link(), round.local(), round.source(), view, round.notes(), ledger()))
+            new Round(round.link(), round.local(), round.source(), view, round.notes(), ledger()),
+            queuesBefore,
+            queues)
         .readTopics();
   }
 
@@ -207,6 +215,11 @@ record LiveClusters(Round round) implements Clusters {
           });
     }
     return errors;
+  }
+
+  @Override
+  public boolean copyQueues(Observation now, Decision decision) {
+    return new QueueCopy(round, now, decision, queuesBefore, queues).run();
   }
 
   /** A failover does not wait for a round whose source answers slowly. */

@@ -1,14 +1,17 @@
 package io.millrace.link.sync;
 
 import io.millrace.api.Internal;
+import io.millrace.client.Admin;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.NewTopic;
+import io.millrace.client.PartitionProducer;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordHeader;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.TransactionState;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.concurrent.Futures;
 import io.millrace.link.cluster.Cluster;
@@ -65,6 +68,10 @@ public record Reversal(LocalCluster local, Mirrored topic) {
     Statuses statuses = Statuses.collect(round.local());
     for (Mirrored topic : topics) {
       List<MirrorStatus> partitions = statuses.of(topic.topic());
+      round.attempt(
+          topic.name(),
+          "abort its open transactions",
+          () -> abortTransactions(round.local(), topic, partitions));
       if (MirrorStatus.areDone(topic.mirror(), partitions)) {
         round.attempt(
             topic.name(),
@@ -74,6 +81,37 @@ public record Reversal(LocalCluster local, Mirrored topic) {
                     .finish(round, partitions.stream().map(MirrorStatus::end).toList(), saved));
       }
     }
+  }
+
+  /**
+   * The applications have moved to the other cluster, which has aborted or never seen these
+   * transactions. A transaction that is already being committed ends by itself, and its records are
+   * saved.
+   */
+  private static void abortTransactions(
+      LocalCluster local, Mirrored topic, List<MirrorStatus> statuses) {
+    List<TopicPartition> held =
+        statuses.stream()
+            .filter(one -> one.stableOffset() < one.end())
+            .map(one -> new TopicPartition(topic.name(), one.partition()))
+            .toList();
+    if (held.isEmpty()) {
+      return;
+    }
+    Admin admin = local.client().admin();
+    Set<Long> producers =
+        admin.describeProducers(held).values().stream()
+            .flatMap(answer -> answer.join().stream())
+            .filter(PartitionProducer::hasTransaction)
+            .map(PartitionProducer::producerId)
+            .collect(Collectors.toSet());
+    var open =
+        admin.listTransactions().join().transactions().stream()
+            .filter(
+                one ->
+                    one.state() == TransactionState.ONGOING && producers.contains(one.producerId()))
+            .toList();
+    Futures.all(open, one -> admin.abortTransaction(one.transactionalId())).join();
   }
 
   /** The other link may be deleted later, so what the configs need of it is stored. */
