@@ -61,6 +61,16 @@ public enum ClientSoftware {
     return this == LIBRDKAFKA;
   }
 
+  /**
+   * Whether the client's timeout for a heartbeat is known not to depend on the interval. librdkafka
+   * drops its connection if an answer takes longer than the interval, and programs that wrap
+   * librdkafka can have any name.
+   */
+  @Internal
+  public boolean toleratesShortHeartbeatIntervals() {
+    return this == APACHE_JAVA || this == MILLRACE || this == FRANZ_GO;
+  }
+
   /** Whether a retriable error makes it send the next heartbeat after {@code retry.backoff.ms}. */
   public boolean retriesHeartbeatsEarly() {
     return this == APACHE_JAVA;

@@ -62,7 +62,7 @@ class ConsumerGroupTest {
     assertThat(revoke.memberEpoch()).isEqualTo(1); // it must revoke partitions first
     assertThat(kept.size()).isEqualTo(3);
     assertThat(assigned(fixture.beat("b", 2, null))).isNull(); // nothing is free yet
-    assertThat(assigned(fixture.beat("a", 1, ALL))).isNull(); // still not
+    assertThat(assigned(fixture.beat("a", 1, ALL))).isEqualTo(kept); // repeated until confirmed
     assertThat(fixture.state()).isEqualTo("Reconciling");
 
     assertThat(fixture.beat("a", 1, kept).memberEpoch()).isEqualTo(2);
@@ -198,8 +198,7 @@ class ConsumerGroupTest {
 
     assertThat(fixture.beat("a", 3, kept).errorCode())
         .isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH.code());
-    assertThat(fixture.beat("a", 1, null).errorCode())
-        .isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH.code());
+    assertThat(assigned(fixture.beat("a", 1, null))).isEqualTo(kept);
     assertThat(fixture.beat("a", 1, ALL).errorCode())
         .isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH.code());
     ConsumerGroupHeartbeatResponse again = fixture.beat("a", 1, kept);
@@ -207,6 +206,36 @@ class ConsumerGroupTest {
     assertThat(assigned(again)).isEqualTo(kept);
     assertThat(fixture.beat("ghost", 1, ALL).errorCode())
         .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
+  }
+
+  @Test
+  void memberThatMissesSeveralEpochs_staysInTheGroup() {
+    fixture.beat(first("a").build());
+    for (String other : List.of("b", "c", "d")) {
+      fixture.beat(first(other).subscribedTopicNames(List.of("bills")).build());
+      assertThat(fixture.beat("a", 1, ALL).memberEpoch()).isEqualTo(2);
+    }
+
+    assertThat(fixture.beat("a", 2, null).memberEpoch()).isEqualTo(4);
+  }
+
+  @Test
+  void assignment_isRepeatedUntilItIsReported_alsoByTheNextCoordinator() {
+    fixture.beat(first("a").build());
+    assertThat(assigned(fixture.beat("a", 1, null))).isEqualTo(ALL);
+    fixture.failOver();
+    assertThat(assigned(fixture.beat("a", 1, null))).isEqualTo(ALL);
+
+    assertThat(assigned(fixture.beat("a", 1, ALL))).isNull();
+    assertThat(assigned(fixture.beat("a", 1, null))).isNull();
+  }
+
+  @Test
+  void clientWhoseTimeoutIsTheInterval_getsTheConfiguredInterval() {
+    fixture.toleratesShortIntervals = false;
+
+    assertThat(fixture.beat(first("a").build()).heartbeatIntervalMs()).isEqualTo(5_000);
+    assertThat(fixture.beat(first("b").build()).heartbeatIntervalMs()).isEqualTo(5_000);
   }
 
   @Test

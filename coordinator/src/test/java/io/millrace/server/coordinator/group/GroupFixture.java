@@ -78,6 +78,8 @@ final class GroupFixture {
   /** Whether the client of the next requests reconnects by itself. */
   boolean reconnects = true;
 
+  boolean toleratesShortIntervals = true;
+
   final CoordinatorRuntime<GroupShard, GroupRecord> runtime;
   final GroupCoordinator groups;
 
@@ -143,7 +145,7 @@ final class GroupFixture {
         connection,
         0,
         Permissions.all(),
-        reconnects);
+        reconnects, toleratesShortIntervals);
   }
 
   /** A client closes its connection. */

@@ -80,6 +80,20 @@ class GroupSimulationTest {
     assertThat(world.lostMembers.sum()).as("reconnectedMemberStays").isEqualTo(lost);
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void lostAnswersToHeartbeats_stallNoGroup_andExpelNoMember(long seed) {
+    SimulatedWorld world = new SimulatedWorld(seed);
+    world.chaos = false;
+
+    world.loseHeartbeatAnswers(20_000, () -> atMostOneOwner(world));
+    world.run(15_000, () -> atMostOneOwner(world));
+
+    assertThat(world.expulsions).isEmpty();
+    everyPartitionGetsAnOwner(world);
+    everyTaskGetsAStandby(world);
+  }
+
   private static void atMostOneOwner(SimulatedWorld world) {
     taskIsOnceInAProcess(world);
     Map<String, SimulatedClient> owners = new HashMap<>();
@@ -124,6 +138,7 @@ class GroupSimulationTest {
   }
 
   private static void everyPartitionGetsAnOwner(SimulatedWorld world) {
+ assertThat(world.clients).filteredOn(SimulatedShareClient.class::isInstance).allMatch(SimulatedClient::isValid);
     for (String group :
         List.of(
             SimulatedWorld.CLASSIC_GROUP,

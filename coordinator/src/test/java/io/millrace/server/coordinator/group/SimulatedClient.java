@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group;
 
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -44,6 +45,16 @@ abstract class SimulatedClient {
 
   boolean busy;
   long pausedUntil;
+
+  /** How many answers to heartbeats were lost in a row. */
+  int lostAnswers;
+
+  /**
+   * Whether heartbeats have only the changed fields even after a timeout, as with librdkafka and
+   * franz-go. kafka-clients sends all fields then.
+   */
+  final boolean sendsOnlyChanges;
+
   int connection;
   long[] lastArrivals = new long[2];
 
@@ -63,6 +74,7 @@ abstract class SimulatedClient {
     this.world = world;
     this.name = name;
     this.group = group;
+ this.sendsOnlyChanges = world.random.nextBoolean();
     this.instanceId = isStatic ? name : null;
     this.acknowledged = new HashMap<>();
     this.connections = new long[] {++world.connections, ++world.connections};
@@ -137,6 +149,11 @@ abstract class SimulatedClient {
     own(Set.of());
     memberId = "";
     epoch = -1;
+  }
+
+  void expelled(short error) {
+    world.expulsions.add(this + " got " + ErrorCode.forCode(error) + " at " + world.now());
+    forget();
   }
 
   abstract void leave();

@@ -64,10 +64,12 @@ final class SimulatedConsumerClient extends SimulatedClient {
   @Override
   void tickMembership() {
     if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
-      own(told);
+      if (!sendsOnlyChanges || !told.equals(owned)) {
+ mustTellAll = true;
+ nextHeartbeat = 0;
+}
+own(told);
       told = null;
-      mustTellAll = true;
-      nextHeartbeat = 0;
     }
     if (world.now() >= nextHeartbeat) {
       heartbeat();
@@ -83,10 +85,11 @@ final class SimulatedConsumerClient extends SimulatedClient {
             .memberId(memberId)
             .instanceId(instanceId)
             .memberEpoch(epoch);
-    if (epoch == 0 || mustTellAll || world.random.nextInt(10) == 0) {
-      request
-          .rebalanceTimeoutMs(8_000)
-          .subscribedTopicNames(List.of(SimulatedWorld.TOPIC_NAME))
+    if (epoch == 0 || mustTellAll || (!sendsOnlyChanges && world.random.nextInt(10) == 0)) {
+      if (epoch == 0 || !sendsOnlyChanges) {
+ request.rebalanceTimeoutMs(8_000).subscribedTopicNames(List.of(SimulatedWorld.TOPIC_NAME));
+}
+ request
           .topicPartitions(
               GroupFixture.wire(
                   PartitionSet.of(SimulatedWorld.TOPIC, owned.toArray(Integer[]::new))));
@@ -94,14 +97,12 @@ final class SimulatedConsumerClient extends SimulatedClient {
     }
     ConsumerGroupHeartbeatRequest sent = request.build();
     GroupClient client = client(1, MEMBERSHIP);
-    world.call(
-        this,
-        MEMBERSHIP,
+    world.heartbeat(this,
         () -> world.groups.consumerGroupHeartbeat(client, sent),
         answer -> onAnswer(sent, answer),
         () -> {
           busy = false;
-          mustTellAll = true;
+ mustTellAll |= !sendsOnlyChanges || sent.topicPartitions() != null;
         });
   }
 
@@ -118,8 +119,7 @@ final class SimulatedConsumerClient extends SimulatedClient {
           told = assigned.of(SimulatedWorld.TOPIC);
         }
       }
-      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND ->
-          forget();
+      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND -> expelled(answer.errorCode());
       default -> mustTellAll = true;
     }
   }

@@ -113,11 +113,13 @@ final class SimulatedStreamsClient extends SimulatedClient {
   @Override
   void tickMembership() {
     if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
-      own(told);
+      if (!sendsOnlyChanges || !told.equals(owned) || !toldStandby.equals(standby)) {
+ mustTellAll = true;
+ nextHeartbeat = 0;
+}
+own(told);
       standby = toldStandby;
       told = null;
-      mustTellAll = true;
-      nextHeartbeat = 0;
     }
     if (world.now() >= nextHeartbeat) {
       heartbeat();
@@ -136,20 +138,18 @@ final class SimulatedStreamsClient extends SimulatedClient {
     if (epoch == 0) {
       request.topology(TOPOLOGY).processId(process).rebalanceTimeoutMs(8_000);
     }
-    if (epoch == 0 || mustTellAll || world.random.nextInt(10) == 0) {
+    if (epoch == 0 || mustTellAll || (!sendsOnlyChanges && world.random.nextInt(10) == 0)) {
       request.activeTasks(ids(owned)).standbyTasks(ids(standby)).warmupTasks(List.of());
       mustTellAll = false;
     }
     StreamsGroupHeartbeatRequest sent = request.build();
     GroupClient client = client(1, MEMBERSHIP);
-    world.call(
-        this,
-        MEMBERSHIP,
+    world.heartbeat(this,
         () -> world.groups.streamsGroupHeartbeat(client, sent),
         answer -> onAnswer(sent, answer.response()),
         () -> {
           busy = false;
-          mustTellAll = true;
+ mustTellAll |= !sendsOnlyChanges || sent.activeTasks() != null;
         });
   }
 
@@ -176,7 +176,7 @@ final class SimulatedStreamsClient extends SimulatedClient {
           toldStandby = partitions(answer.standbyTasks());
         }
       }
-      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID -> forget();
+      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID -> expelled(answer.errorCode());
       default -> mustTellAll = true;
     }
   }

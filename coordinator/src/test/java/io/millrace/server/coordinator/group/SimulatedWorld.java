@@ -33,12 +33,18 @@ final class SimulatedWorld {
   static final String CLASSIC_GROUP = "classic";
   static final String CONSUMER_GROUP = "consumer";
   static final String STREAMS_GROUP = "streams";
+  static final String SHARE_GROUP = "share";
 
   /** The group whose clients change their protocol. */
   static final String MIXED_GROUP = "mixed";
 
   static final int SESSION = 6_000;
   private static final int CALL_TIMEOUT = 4_000;
+  private static final int HEARTBEAT_TIMEOUT = 300;
+
+  /** More losses in a row would outlast the rebalance timeout. */
+  private static final int MOST_LOST_ANSWERS = 3;
+
 
   final SplittableRandom random;
   final ManualLoop loop = new ManualLoop();
@@ -59,6 +65,11 @@ final class SimulatedWorld {
   private int leaderEpoch = 1;
   boolean chaos = true;
   int incarnations;
+
+  /** The answers that told a client that it is no member. */
+  final List<String> expulsions = new ArrayList<>();
+
+  private boolean losesHeartbeatAnswers;
   long connections;
   final LongAdder lostMembers = new LongAdder();
 
@@ -104,7 +115,8 @@ final class SimulatedWorld {
             SESSION,
             "streams.heartbeatIntervalMs",
             1_000,
-            "streams.standbyReplicas",
+            "share.sessionTimeoutMs", SESSION, "share.heartbeatIntervalMs", 1_000,
+"streams.standbyReplicas",
             1,
             "streams.initialRebalanceDelayMs",
             random.nextBoolean() ? 0 : 1_000));
@@ -132,6 +144,7 @@ final class SimulatedWorld {
     }
     for (int i = 0; i < 3; i++) {
       clients.add(new SimulatedClassicClient(this, "mixed-" + i, MIXED_GROUP, i < statics));
+ clients.add(new SimulatedShareClient(this, "share-" + i));
     }
   }
 
@@ -283,7 +296,49 @@ final class SimulatedWorld {
     }
   }
 
+  /** Members restart and the coordinator moves, while half of the answers to heartbeats are lost. */
+  void loseHeartbeatAnswers(long millis, Runnable check) {
+    losesHeartbeatAnswers = true;
+    long end = now() + millis;
+    while (now() < end) {
+      if (random.nextInt(40) == 0) {
+        moveCoordinator();
+      } else {
+        clients.get(random.nextInt(clients.size())).leave();
+      }
+      run(random.nextInt(1_500), check);
+    }
+    run(SESSION, check);
+    losesHeartbeatAnswers = false;
+  }
+
   // ---- network
+
+  /** Sends a heartbeat. A client that gets no answer may keep its connection or replace it. */
+  <T> void heartbeat(
+      SimulatedClient client, Supplier<CompletableFuture<T>> request, Consumer<T> onAnswer, Runnable onTimeout) {
+    Runnable giveUp =
+        () -> {
+          if (random.nextBoolean()) {
+            client.disconnect(SimulatedClient.MEMBERSHIP);
+          }
+          onTimeout.run();
+        };
+    call(
+        client,
+        SimulatedClient.MEMBERSHIP,
+        request,
+        answer -> {
+          if (losesHeartbeatAnswers && client.lostAnswers < MOST_LOST_ANSWERS && random.nextBoolean()) {
+            client.lostAnswers++;
+            later(HEARTBEAT_TIMEOUT, giveUp);
+          } else {
+            client.lostAnswers = 0;
+            onAnswer.accept(answer);
+          }
+        },
+        onTimeout);
+  }
 
   /**
    * Sends a request for a client. Requests on one connection arrive in order, and time out if they

@@ -134,23 +134,30 @@ public final class ConsumerGroups {
     MemberValue member = Subscriptions.updated(group.members().get(memberId), client, request);
     boolean changed = Subscriptions.store(turn, group, memberId, member);
     group.viewers().heard(memberId, member.regex(), client.permissions());
-    CurrentValue after =
-        advance(turn, group, memberId, before, changed, ConsumerResponses.reported(request));
+    advanceGroupFor(turn, group, memberId, before, changed);
+    PartitionSet reported = ConsumerResponses.reported(request);
+    boolean missedEpoch = group.hasMissedEpoch(memberId, request.memberEpoch());
+    CurrentValue after = missedEpoch ? before : step(turn, group, memberId, before, reported);
+    boolean isNews = group.noteReport(memberId, reported, before.assigned(), after.assigned());
     startSession(turn, group, memberId);
+    int usualMs = settings(turn, group).heartbeatIntervalMs();
     int intervalMs =
-        HeartbeatInterval.next(
-            after.state() == MemberState.UNRELEASED || (changed && group.needsAssignment()),
-            group.changes(),
-            group.size(),
-            turn.nowMillis(),
-            settings(turn, group).heartbeatIntervalMs());
+        client.toleratesShortIntervals()
+            ? HeartbeatInterval.next(
+                after.state() == MemberState.UNRELEASED || (changed && group.needsAssignment()),
+                group.changes(),
+                group.size(),
+                turn.nowMillis(),
+                usualMs)
+            : usualMs;
     presence.heartbeat(turn, client, sender(turn, group, memberId), intervalMs);
-    return ConsumerResponses.heartbeat(request, after, before, intervalMs);
+    return ConsumerResponses.heartbeat(request, after, isNews || missedEpoch, intervalMs);
   }
 
+  /** A heartbeat without a report stands by the last report, which allowed the current epoch. */
   private static boolean ownsAssigned(ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
     PartitionSet reported = ConsumerResponses.reported(request);
-    return reported != null && group.current(request.memberId()).assigned().containsAll(reported);
+    return reported == null || group.current(request.memberId()).assigned().containsAll(reported);
   }
 
   /**
@@ -166,11 +173,16 @@ public final class ConsumerGroups {
       CurrentValue before,
       boolean changed,
       @Nullable PartitionSet reported) {
+    advanceGroupFor(turn, group, memberId, before, changed);
+    return step(turn, group, memberId, before, reported);
+  }
+
+  private void advanceGroupFor(
+      CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String memberId, CurrentValue before, boolean changed) {
     advanceGroup(turn, group, changed);
     if (changed) {
       group.changes().explain(Rebalance.ofMember(turn.wallMillis(), memberId, before.epoch() == 0));
     }
-    return step(turn, group, memberId, before, reported);
   }
 
   /**

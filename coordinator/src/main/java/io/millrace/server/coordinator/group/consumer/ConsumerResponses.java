@@ -42,11 +42,11 @@ public final class ConsumerResponses {
     return PartitionSet.of(owned);
   }
 
-  /** Contains the assignment if it has changed, or if the member may not know it. */
+  /** Contains the assignment if the member may lack it, or has sent all fields. */
   static ConsumerGroupHeartbeatResponse heartbeat(
       ConsumerGroupHeartbeatRequest request,
       CurrentValue after,
-      CurrentValue before,
+      boolean mayLackAssignment,
       int intervalMs) {
     boolean full =
         request.memberEpoch() == 0
@@ -54,13 +54,12 @@ public final class ConsumerResponses {
                 && (request.subscribedTopicNames() != null
                     || request.subscribedTopicRegex() != null)
                 && request.topicPartitions() != null);
-    boolean responseLost = request.memberEpoch() != before.epoch();
     ConsumerGroupHeartbeatResponse.Builder response =
         ConsumerGroupHeartbeatResponse.builder()
             .memberId(request.memberId())
             .memberEpoch(after.epoch())
             .heartbeatIntervalMs(intervalMs);
-    if (full || responseLost || !after.assigned().equals(before.assigned())) {
+    if (full || mayLackAssignment) {
       response.assignment(
           new Assignment(
               after.assigned().byTopic().entrySet().stream()

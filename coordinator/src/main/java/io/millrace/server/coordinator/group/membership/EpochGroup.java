@@ -1,5 +1,8 @@
 package io.millrace.server.coordinator.group.membership;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
@@ -26,6 +29,9 @@ public abstract class EpochGroup<M> implements Group, MemberChecks.Members {
   private final Map<String, String> staticMembers = new HashMap<>();
   private final RecentChanges changes = new RecentChanges();
 
+  /** The members whose last report matches their assignment. A new coordinator knows of none. */
+  private final Set<String> confirmed = new HashSet<>();
+
   protected EpochGroup(String id, Function<M, @Nullable String> instanceIdOf) {
     this.id = id;
     this.instanceIdOf = instanceIdOf;
@@ -34,6 +40,9 @@ public abstract class EpochGroup<M> implements Group, MemberChecks.Members {
   /** Adds or replaces a member. Null removes it. */
   protected void putMember(String memberId, @Nullable M value) {
     M before = value == null ? members.remove(memberId) : members.put(memberId, value);
+    if (value == null) {
+      confirmed.remove(memberId);
+    }
     if (before != null) {
       staticMembers.remove(instanceIdOf.apply(before), memberId);
     }
@@ -117,6 +126,33 @@ public abstract class EpochGroup<M> implements Group, MemberChecks.Members {
     return epoch < 0
         ? MemberChecks.checkLeave(this, memberId, instanceId)
         : MemberChecks.check(this, memberId, instanceId, epoch, maxSize, ownsAssigned);
+  }
+
+  /**
+   * Whether the sender of a valid heartbeat has missed the response with its current epoch. Such a
+   * member must not advance, or a second lost response would leave the member two epochs behind.
+   */
+  @Internal
+  public boolean hasMissedEpoch(String memberId, int sentEpoch) {
+    return sentEpoch > 0 && sentEpoch < epoch(memberId);
+  }
+
+  /**
+   * Notes what a heartbeat reports, and returns whether the response must carry the assignment. Any
+   * response can be lost, so an assignment is repeated until the member reports that assignment.
+   *
+   * @param reported null if the heartbeat has no report
+   * @param before the member's assignment before this heartbeat
+   */
+  @Internal
+  public <A> boolean noteReport(String memberId, @Nullable A reported, A before, A after) {
+    boolean changed = !after.equals(before);
+    if (after.equals(reported)) {
+      confirmed.add(memberId);
+    } else if (changed || reported != null) {
+      confirmed.remove(memberId);
+    }
+    return changed || !confirmed.contains(memberId);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.millrace.server.acl.Permissions;
  * @param patienceMs how long a heartbeat of this client may be held; 0 for not at all
  * @param permissions decide which topics its regular expression matches
  * @param reconnects whether it replaces a closed connection while its application is busy
+ * @param toleratesShortIntervals whether the client may get a shorter heartbeat interval than the configured one
  */
 public record GroupClient(
     short version,
@@ -24,13 +25,13 @@ public record GroupClient(
     long connection,
     int patienceMs,
     Permissions permissions,
-    @Internal boolean reconnects) {
+    @Internal boolean reconnects, @Internal boolean toleratesShortIntervals) {
   public static final long UNKNOWN = 0;
 
   @Internal
   public GroupClient {}
 
-  /** A client that reconnects by itself. */
+  /** A client that reconnects by itself, and tolerates short heartbeat intervals. */
   public GroupClient(
       short version,
       String clientId,
@@ -39,7 +40,7 @@ public record GroupClient(
       long connection,
       int patienceMs,
       Permissions permissions) {
-    this(version, clientId, host, partitionsLostError, connection, patienceMs, permissions, true);
+    this(version, clientId, host, partitionsLostError, connection, patienceMs, permissions, true, true);
   }
 
   /** A client that sees all topics. */

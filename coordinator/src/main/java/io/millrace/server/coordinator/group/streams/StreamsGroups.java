@@ -142,7 +142,7 @@ public final class StreamsGroups {
       assign(turn, group, settings);
     }
     StreamsCurrentValue after =
-        step(turn, group, memberId, before, StreamsResponses.reported(request));
+        group.hasMissedEpoch(memberId, request.memberEpoch()) ? before : step(turn, group, memberId, before, StreamsResponses.reported(request));
     startSession(turn, group, memberId);
     return respond(turn, group, client, request, before, after, delayMs);
   }
@@ -150,8 +150,10 @@ public final class StreamsGroups {
   private static boolean ownsAssigned(StreamsGroup group, StreamsGroupHeartbeatRequest request) {
     Tasks reported = StreamsResponses.reported(request);
     StreamsCurrentValue current = group.current(request.memberId());
-    return reported != null
-        && current.active().keySet().containsAll(reported.active())
+    if (reported == null) {
+      return true; // the last report still holds, and has allowed the current epoch
+    }
+    return current.active().keySet().containsAll(reported.active())
         && reported.standby().stream() // may have become active
             .allMatch(
                 task -> current.standby().contains(task) || current.active().containsKey(task));
@@ -168,14 +170,17 @@ public final class StreamsGroups {
     GroupMemory memory = group.memory();
     TopologyPlan plan = memory.plan();
     boolean assigning = group.assignmentEpoch() < group.epoch();
-    int intervalMs =
+    int usualMs = settings(turn, group).heartbeatIntervalMs();
+int intervalMs =
         HeartbeatInterval.next(
             assigning || !memory.isReady() || after.state() == MemberState.UNRELEASED,
             group.changes(),
             group.size(),
             turn.nowMillis(),
-            settings(turn, group).heartbeatIntervalMs());
-    if (assigning) {
+            usualMs);
+ if (!client.toleratesShortIntervals()) {
+ intervalMs = usualMs;
+ } else if (assigning) {
       intervalMs = Math.min(intervalMs, Math.max(delayMs, 1));
     }
     presence.heartbeat(turn, client, sender(turn, group, request.memberId()), intervalMs);
@@ -203,10 +208,11 @@ public final class StreamsGroups {
           Status.SHUTDOWN_APPLICATION.with(
               "Member " + memory.shutdownRequester() + " asked all others to stop."));
     }
+    boolean isNews = group.noteReport(request.memberId(), StreamsResponses.reported(request), before.assigned(), after.assigned());
+    boolean mayLackTasks = isNews || request.memberEpoch() == 0 || request.memberEpoch() != before.epoch();
     return new StreamsHeartbeat(
-        StreamsResponses.heartbeat(
-            group, client.version(), request, before, after, intervalMs, status),
-        plan == null ? List.<TopicInfo>of() : plan.missing());
+        StreamsResponses.heartbeat(group, client.version(), request, after, mayLackTasks, intervalMs, status),
+plan == null ? List.<TopicInfo>of() : plan.missing());
   }
 
   /**

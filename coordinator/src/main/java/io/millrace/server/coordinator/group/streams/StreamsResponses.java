@@ -89,13 +89,12 @@ final class StreamsResponses {
             : known == null ? List.of() : known.clientTags());
   }
 
-  /** Contains the tasks if they have changed, or if the member may not know them. */
+  /** Contains the tasks only if the member may lack them. */
   static StreamsGroupHeartbeatResponse heartbeat(
       StreamsGroup group,
       short version,
       StreamsGroupHeartbeatRequest request,
-      StreamsCurrentValue before,
-      StreamsCurrentValue after,
+      StreamsCurrentValue after, boolean mayLackTasks,
       int intervalMs,
       List<StreamsGroupHeartbeatResponse.Status> status) {
     StreamsGroupHeartbeatResponse.Builder response =
@@ -109,13 +108,8 @@ final class StreamsResponses {
             .topologyDescriptionRequired(
                 version >= FIRST_WITH_DESCRIPTION && group.memory().wantsDescription())
             .endpointInformationEpoch(group.memory().endpointEpoch());
-    // After a lost response, the member has another epoch or reports all its tasks.
-    Tasks reported = reported(request);
-    if (request.memberEpoch() != before.epoch()
-        || request.memberEpoch() == 0
-        || (!after.equals(before) && !after.assigned().equals(before.assigned()))
-        || (reported != null && !reported.equals(after.assigned()))) {
-      response
+    if (mayLackTasks) {
+response
           .activeTasks(ids(after.active().keySet(), TaskIds::new))
           .standbyTasks(ids(after.standby(), TaskIds::new))
           .warmupTasks(List.of());
