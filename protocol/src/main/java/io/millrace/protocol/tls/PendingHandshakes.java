@@ -23,7 +23,7 @@ public final class PendingHandshakes {
   private final Map<Channel, Pending> byAge = new LinkedHashMap<>(); // guarded by this
 
   /**
-   * @param timeout from the start of a connection to the end of its handshake
+   * @param timeout how long a handshake may take
    */
   public PendingHandshakes(int limit, Duration timeout, Clock clock) {
     this.limit = limit;

@@ -38,25 +38,54 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
   private final TlsPort port;
   private final Channel channel;
   private final TlsPort.Outcome outcome;
+  private final TlsPort.@Nullable Silence silence;
   private @Nullable Future<?> deadline;
   private boolean decided;
+  private boolean handshakeBegun;
 
-  TlsGate(TlsPort port, Channel channel, TlsPort.Outcome outcome) {
+  TlsGate(TlsPort port, Channel channel, TlsPort.Outcome outcome, TlsPort.@Nullable Silence silence) {
     this.port = port;
     this.channel = channel;
     this.outcome = outcome;
+ this.silence = silence;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
+    if (silence == null) {
+      beginHandshake();
+      return;
+    }
+    if (silence.limit().toMillis() > 0) {
+      setDeadline(silence.limit().toMillis(), channel::close);
+    }
+    if (silence.countsAsPending()) {
+      countAsPending();
+    }
+  }
+
+  /** Returns false if the connection is refused. Further calls do not extend the deadline. */
+  private boolean beginHandshake() {
+    if (!handshakeBegun) {
+      handshakeBegun = true;
+      long millis = port.pending().timeout().toMillis();
+      setDeadline(millis, () -> refuse("no handshake within " + millis + " ms"));
+      if (silence == null || !silence.countsAsPending()) {
+        countAsPending();
+      }
+    }
+    return !decided;
+  }
+
+  private void setDeadline(long millis, Runnable action) {
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+    deadline = channel.eventLoop().schedule(action, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void countAsPending() {
     PendingHandshakes pending = port.pending();
-    long millis = pending.timeout().toMillis();
-    deadline =
-        ctx.executor()
-            .schedule(
-                () -> refuse("no handshake within " + millis + " ms"),
-                millis,
-                TimeUnit.MILLISECONDS);
     Runnable crowdedOut =
         () -> refuse("the limit of " + pending.limit() + " unfinished handshakes is reached");
     if (!pending.add(channel, crowdedOut)) {
@@ -123,7 +152,9 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
       if (decided) {
         in.skipBytes(in.readableBytes());
       } else if (WrongProtocol.isTls(in)) {
-        ctx.pipeline().replace(this, null, new ServerName());
+        if (beginHandshake()) {
+ ctx.pipeline().replace(this, null, new ServerName());
+}
       } else if (self != null && in.getByte(in.readerIndex()) == SelfPass.FIRST_BYTE) {
         checkPass(self, in);
       } else if (port.acceptsPlain()) {
@@ -138,6 +169,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     private void checkPass(SelfPass self, ByteBuf in) {
       if (in.readableBytes() < SelfPass.LENGTH) {
+ beginHandshake();
         return;
       }
       if (self.matches(in)) {

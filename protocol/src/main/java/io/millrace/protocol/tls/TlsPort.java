@@ -1,5 +1,7 @@
 package io.millrace.protocol.tls;
 
+import java.time.Duration;
+import io.millrace.api.Internal;
 import io.netty.channel.Channel;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -48,9 +50,26 @@ public record TlsPort(
     void refused(String reason);
   }
 
-  /** Finds out who is at the other end of a new connection. */
+  /**
+   * How a port treats a connection that has sent nothing yet. Some clients connect long before
+   * their first request, and begin even their TLS handshake only then.
+   *
+   * @param limit after this time, the connection is closed as idle; zero or less for never
+   * @param countsAsPending whether newer connections may displace the silent one, so that strangers
+   *     cannot fill a port that demands a handshake or a login
+   */
+  @Internal
+  public record Silence(Duration limit, boolean countsAsPending) {}
+
+  /** Finds out who is at the other end of a new connection. The handshake's time starts now. */
   public void accept(Channel channel, Outcome outcome) {
-    TlsGate gate = new TlsGate(this, channel, outcome);
+    accept(channel, outcome, null);
+  }
+
+  /** The same, but with a rule for silence, the handshake's time starts at the first byte. */
+  @Internal
+  public void accept(Channel channel, Outcome outcome, @Nullable Silence silence) {
+    TlsGate gate = new TlsGate(this, channel, outcome, silence);
     channel.pipeline().addLast(gate.new FirstByte(), gate);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.network;
 
+import java.time.Duration;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.acl.Principal;
@@ -80,12 +81,12 @@ public final class ListenerSecurity {
   }
 
   /** Calls {@code serve} on the channel's loop, unless the connection is refused or ends. */
-  void accept(Channel channel, Consumer<Transport> serve) {
+  void accept(Channel channel, Duration silenceLimit, Consumer<Transport> serve) {
     Arrival arrival = new Arrival(channel, serve);
     if (port == null) {
       arrival.plain();
     } else {
-      port.accept(channel, arrival);
+      port.accept(channel, arrival, new TlsPort.Silence(silenceLimit, protocol() != SecurityProtocol.PLAINTEXT));
     }
   }
 

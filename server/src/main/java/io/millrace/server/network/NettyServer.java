@@ -1,5 +1,6 @@
 package io.millrace.server.network;
 
+import java.time.Duration;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.Clock;
@@ -297,8 +298,14 @@ public final class NettyServer implements AutoCloseable {
     @Override
     protected void initChannel(Channel channel) {
       if (admit(channel)) {
-        security.accept(channel, transport -> serve(channel, transport));
+        security.accept(channel, silenceLimit(), transport -> serve(channel, transport));
       }
+    }
+
+    /** How long a new connection may wait before its first byte. */
+    private Duration silenceLimit() {
+      var sasl = security.protocol().usesSasl() ? logins.config().listeners().get(listener) : null;
+      return Duration.ofMillis(sasl == null ? config.idleTimeoutMs() : sasl.timeoutMs());
     }
 
     /** Counts a new connection, or closes it. */
