@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A header of a record. A record can have several headers with the same key.
  *
- * @param value can be null; not copied, so do not change it afterwards
+ * @param value can be null; {@link Producer#send} copies it, so it can be reused after that call
  */
 @SuppressWarnings(
     "ArrayRecordComponent") // the bytes are the value; equality of headers is not part of the

@@ -17,8 +17,11 @@ public final class KafkaSerdes {
 
   public static <T> Serializer.WithHeaders<T> serializer(
       org.apache.kafka.common.serialization.Serializer<T> kafka) {
-    return (topic, headers, data) ->
-        withHeaders(headers, converted -> kafka.serialize(topic, converted, data));
+    return (topic, headers, data) -> {
+      byte[] bytes = withHeaders(headers, converted -> kafka.serialize(topic, converted, data));
+      // Kafka's producer copies the bytes within send, so its serializers may reuse their arrays.
+      return bytes == null ? null : bytes.clone();
+    };
   }
 
   public static <T> Deserializer.WithHeaders<T> deserializer(

@@ -182,6 +182,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     try {
       key = encoder.key(record, headers);
       value = encoder.value(record, headers);
+      headers = RecordEncoder.copyOf(headers);
     } catch (RuntimeException broken) {
       return refused(
           callback,

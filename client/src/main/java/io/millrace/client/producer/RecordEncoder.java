@@ -55,6 +55,19 @@ public final class RecordEncoder<K, V> {
     return serialize(values, record.topic(), headers, record.value());
   }
 
+  /** Copies the values, which the application or a serializer may reuse once send has returned. */
+  static List<RecordHeader> copyOf(List<RecordHeader> headers) {
+    if (headers.isEmpty()) {
+      return List.of();
+    }
+    List<RecordHeader> copies = new ArrayList<>(headers.size());
+    for (RecordHeader header : headers) {
+      byte[] value = header.value();
+      copies.add(value == null ? header : new RecordHeader(header.key(), value.clone()));
+    }
+    return copies;
+  }
+
   private <T> byte @Nullable [] serialize(
       Serializer<T> serializer, String topic, List<RecordHeader> headers, @Nullable T data) {
     if (data == null) {
