@@ -613,6 +613,15 @@ public interface Admin extends AutoCloseable {
   }
 
   /**
+   * The same, but stops once the messages have {@code enoughBytes}. Only an empty result then shows
+   * that no further messages exist.
+   */
+  default CompletableFuture<List<PeekedMessage>> peekQueue(
+      TopicPartition partition, String groupId, long fromOffset, int maxMessages, long enoughBytes) {
+    return peekQueue(partition, groupId, fromOffset, maxMessages);
+  }
+
+  /**
    * Settles all messages of a queue, including those that are delayed or in flight. Receivers may
    * keep running. The records stay in the topic for other groups. Needs Millrace brokers.
    */

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,6 +65,26 @@ class InterceptorsTest {
             .build();
     consumer.assign(List.of(new TopicPartition(FakeCluster.TOPIC, 0)));
     return consumer;
+  }
+
+  @Test
+  void arraysOfKafkasSerializersAndOfHeaders_canBeReusedAfterSend() {
+    byte[] reused = new byte[1];
+    try (var producer = producer(KafkaSerdes.<String>serializer((topic, data) -> reused)).build()) {
+      synchronized (cluster) { // without metadata, the records cannot reach a batch yet
+        for (reused[0] = 'a'; reused[0] <= 'c'; reused[0]++) {
+          producer.send(ORDER.withHeader("letter", reused));
+        }
+      }
+    }
+
+    List<String> read = new ArrayList<>();
+    try (var consumer = consumer(Deserializers.string(), record -> record)) {
+      while (read.size() < 3) {
+        consumer.poll(PATIENCE).forEach(one -> read.add(one.value() + one.headers().get(0).text()));
+      }
+    }
+    assertThat(read).containsExactly("aa", "bb", "cc");
   }
 
   @Test

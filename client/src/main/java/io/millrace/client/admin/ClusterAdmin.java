@@ -643,7 +643,13 @@ public final class ClusterAdmin implements Admin {
   @Override
   public CompletableFuture<List<PeekedMessage>> peekQueue(
       TopicPartition partition, String groupId, long fromOffset, int maxMessages) {
-    return counted(new QueuePeek(queues, partition, groupId, maxMessages).from(fromOffset));
+    return peekQueue(partition, groupId, fromOffset, maxMessages, Long.MAX_VALUE);
+  }
+
+  @Override
+  public CompletableFuture<List<PeekedMessage>> peekQueue(
+      TopicPartition partition, String groupId, long fromOffset, int maxMessages, long enoughBytes) {
+    return counted(new QueuePeek(queues, partition, groupId, maxMessages, enoughBytes).from(fromOffset));
   }
 
   @Override

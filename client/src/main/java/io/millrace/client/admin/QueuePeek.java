@@ -1,5 +1,6 @@
 package io.millrace.client.admin;
 
+import io.millrace.client.consumer.RecordDecoder;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.PeekedMessage;
 import io.millrace.client.PeekedMessage.State;
@@ -22,8 +23,9 @@ final class QueuePeek {
   private final String groupId;
   private final int maxMessages;
   private final List<PeekedMessage> messages = new ArrayList<>();
+  private long bytesLeft;
 
-  QueuePeek(QueueOperations queues, TopicPartition partition, String groupId, int maxMessages) {
+  QueuePeek(QueueOperations queues, TopicPartition partition, String groupId, int maxMessages, long enoughBytes) {
     if (maxMessages < 1) {
       throw new IllegalArgumentException("maxMessages is " + maxMessages + ", expected 1 or more");
     }
@@ -31,6 +33,7 @@ final class QueuePeek {
     this.partition = partition;
     this.groupId = groupId;
     this.maxMessages = maxMessages;
+ this.bytesLeft = enoughBytes;
   }
 
   /**
@@ -66,6 +69,10 @@ final class QueuePeek {
                 PeekedRecord state = open.get(record.offset());
                 if (state != null) {
                   messages.add(message(record, state));
+ bytesLeft -= RecordDecoder.sizeOf(record);
+ if (bytesLeft <= 0) {
+ return CompletableFuture.completedFuture(messages);
+ }
                 }
               }
               Long next = open.higherKey(records.get(records.size() - 1).offset());

@@ -44,9 +44,6 @@ final class RecordLookup {
   /** Limits a result, because a small compressed batch can hold very many bytes. */
   private static final int ENOUGH_DECODED_BYTES = 1 << 20;
 
-  /** The memory of an empty header. */
-  private static final int HEADER_BYTES = 64;
-
   private static final long NONE = -1;
   private static final RecordDecoder<byte[], byte[]> BYTES =
       new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes());
@@ -228,7 +225,7 @@ final class RecordLookup {
           if (record.offset() >= offset) {
             ConsumerRecord<byte[], byte[]> decoded = decoder.decode(partition, batch, record);
             found.add(decoded);
-            bytes += sizeOf(decoded);
+            bytes += RecordDecoder.sizeOf(decoded);
           }
           if (found.size() == maxRecords || bytes >= ENOUGH_DECODED_BYTES) {
             rounds.complete(partition, found);
@@ -246,12 +243,4 @@ final class RecordLookup {
     offsets.put(partition, next);
   }
 
-  private static long sizeOf(ConsumerRecord<byte[], byte[]> record) {
-    long size = (long) record.serializedKeySize() + record.serializedValueSize();
-    for (var header : record.headers()) {
-      byte[] value = header.value();
-      size += HEADER_BYTES + header.key().length() + (value == null ? 0 : value.length);
-    }
-    return size;
   }
-}

@@ -29,11 +29,16 @@ final class ChunkReader {
   private final boolean checkCrcs;
   private final Iterator<RecordBatch> batches;
   private final Set<Long> abortedProducers = new HashSet<>();
-  private final Decompressor decompressor = new Decompressor();
+  private Decompressor decompressor = new Decompressor();
   private int nextAborted;
   private @Nullable RecordBatch batch;
   private @Nullable RecordIterator records;
   private boolean isPeeked;
+
+  /** Whether {@link #shrinkTo} has dropped records of the batch that follow {@link #records}. */
+  private boolean isCut;
+
+  private int copiedBytes;
   private int batchEpoch;
   private long position;
   private int leaderEpoch;
@@ -87,6 +92,10 @@ final class ChunkReader {
         if (records != null && records.hasNext()) {
           records.advance();
           isPeeked = records.offset() >= position;
+        } else if (isCut) {
+          isCut = false;
+          copiedBytes = 0;
+          records = decompressor.open(batch());
         } else if (!openNextBatch()) {
           return null;
         }
@@ -119,6 +128,27 @@ final class ChunkReader {
     isPeeked = false;
   }
 
+  /** The memory that holds decompressed records. */
+  long decompressedBytes() {
+    return (long) decompressor.capacity() + copiedBytes;
+  }
+
+  /** Keeps only the next records that fit. The batch is decompressed again for the others. */
+  void shrinkTo(long maxBytes) {
+    if (decompressedBytes() <= maxBytes) {
+      return;
+    }
+    decompressor = new Decompressor();
+    if (records != null) {
+      int unread = records.remaining() + (isPeeked ? 1 : 0);
+      // A copy would begin after the peeked record, and so skip that record.
+      records = records.copyNext(batch(), isPeeked ? 0 : maxBytes);
+      copiedBytes = records.sizeInBytes();
+      isCut |= records.remaining() < unread;
+      isPeeked = false;
+    }
+  }
+
   private void advanceTo(long offset) {
     if (offset > position) {
       position = offset;
@@ -131,6 +161,7 @@ final class ChunkReader {
       advanceTo(batch.nextOffset());
       batch = null;
       records = null;
+ copiedBytes = 0;
     }
     if (!batches.hasNext()) {
       return false;

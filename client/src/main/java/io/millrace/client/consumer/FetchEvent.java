@@ -39,6 +39,11 @@ sealed interface FetchEvent {
       TopicPartition partition, long generation, MemoryRecords records, List<Aborted> aborted)
       implements FetchEvent {
 
+    /** The same batches in an array of their own, instead of the array of the whole response. */
+    Fetched copy() {
+      return new Fetched(partition, generation, MemoryRecords.copyOf(records.nioBuffer()), aborted);
+    }
+
     int bytes() {
       return records.sizeInBytes();
     }

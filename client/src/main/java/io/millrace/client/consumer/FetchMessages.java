@@ -33,7 +33,7 @@ final class FetchMessages {
    * every response.
    */
   static FetchRequest request(
-      List<FetchTarget> targets, ClusterView view, ConsumerConfig config, Duration maxWait) {
+      List<FetchTarget> targets, ClusterView view, ConsumerConfig config, Duration maxWait, int maxBytes) {
     List<FetchTopic> topics = new ArrayList<>();
     for (int next = 0; next < targets.size(); ) {
       String topic = targets.get(next).partition.topic();
@@ -58,7 +58,7 @@ final class FetchMessages {
     return FetchRequest.builder()
         .maxWaitMs((int) maxWait.toMillis())
         .minBytes(config.fetchMinBytes())
-        .maxBytes(config.fetchMaxBytes())
+        .maxBytes(maxBytes)
         .isolationLevel((byte) config.isolation().ordinal())
         .topics(topics)
         .rackId(config.clientRack())

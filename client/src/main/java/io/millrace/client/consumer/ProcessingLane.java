@@ -43,6 +43,8 @@ final class ProcessingLane<K, V> {
   private long offered; // used only by the pump
   private boolean isDraining; // used only by the pump
   private final AtomicLong handled = new AtomicLong();
+  private long offeredBytes; // used only by the pump
+  private final AtomicLong takenBytes = new AtomicLong(); // written only by the task
 
   /** What the lanes share. Any thread. */
   interface Owner {
@@ -51,6 +53,9 @@ final class ProcessingLane<K, V> {
 
     /** The queue has space again. */
     void somethingChanged();
+
+    /** A lane no longer waits for a thread. */
+    void laneStarted();
 
     /** The handler has thrown, or the executor has refused a task. */
     void failed(Throwable reason);
@@ -81,6 +86,16 @@ final class ProcessingLane<K, V> {
     return !stopped && !isDraining && queue.size() < capacity;
   }
 
+  /** The size of the records that the handler has not been given yet. Called by the pump. */
+  long queuedBytes() {
+    return offeredBytes - takenBytes.getAcquire();
+  }
+
+  /** Whether only the lack of a thread keeps queued records from the handler. */
+  boolean waitsForThread() {
+    return handlingThread == null && !paused && !stopped;
+  }
+
   /** Takes no records until the queued ones are handled. Called by the pump. */
   void drain() {
     isDraining = true;
@@ -91,7 +106,8 @@ final class ProcessingLane<K, V> {
     if (isIdle()) {
       comesNext(record);
     }
-    if (!queue.offer(record)) {
+    offeredBytes += RecordDecoder.sizeOf(record);
+if (!queue.offer(record)) {
       throw new IllegalStateException("no room in the lane of " + cursor.partition);
     }
     offered++;
@@ -155,12 +171,14 @@ final class ProcessingLane<K, V> {
     while (true) {
       int seen = work.get();
       handlingThread = Thread.currentThread();
+ owner.laneStarted();
       while (!stopped && !paused && !owner.isStopping() && left > 0) {
         ConsumerRecord<K, V> record = queue.poll();
         if (record == null) {
           break;
         }
         left--;
+ takenBytes.setRelease(takenBytes.getPlain() + RecordDecoder.sizeOf(record));
         handle(record);
       }
       handlingThread = null;

@@ -88,13 +88,14 @@ final class Readers<K, V> {
     }
   }
 
-  ConsumerRecords<K, V> collect(int most) {
+  ConsumerRecords<K, V> collect(int most, long enoughBytes) {
     Map<TopicPartition, List<ConsumerRecord<K, V>>> found = new LinkedHashMap<>();
     int count = 0;
+ long bytes = 0;
     try {
       for (PartitionCursor cursor : reader.cursors().values()) {
         List<ConsumerRecord<K, V>> records = null;
-        while (count < most && cursor.isOpen() && mayRead()) {
+        while (count < most && bytes < enoughBytes && cursor.isOpen() && mayRead()) {
           ConsumerRecord<K, V> record = reader.next(cursor);
           if (record == null) {
             break;
@@ -106,8 +107,9 @@ final class Readers<K, V> {
           }
           records.add(record);
           count++;
+ bytes += RecordDecoder.sizeOf(record);
         }
-        if (count == most) {
+        if (count == most || bytes >= enoughBytes) {
           break;
         }
       }
@@ -198,12 +200,13 @@ final class Readers<K, V> {
     }
   }
 
-  Processing process(Executor executor, int queued, RecordHandler<K, V> handler) {
+  Processing process(Executor executor, int queued, long queuedBytes, RecordHandler<K, V> handler) {
     if (isClosing) {
       throw ReadGate.closedFailure();
     }
-    RecordProcessing<K, V> fresh = new RecordProcessing<>(new Host(), executor, queued, handler);
+    RecordProcessing<K, V> fresh = new RecordProcessing<>(new Host(), executor, queued, queuedBytes, handler);
     processing = fresh;
+ reader.expectUnevenReading();
     gate.share(true);
     lastPoll.forget();
     back();

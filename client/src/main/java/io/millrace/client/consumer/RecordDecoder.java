@@ -1,5 +1,6 @@
 package io.millrace.client.consumer;
 
+import io.millrace.api.Internal;
 import io.millrace.client.ConsumerInterceptor;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Deserializer;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the records of a batch into those that the application sees. */
 public final class RecordDecoder<K, V> {
+  /** The memory of an empty header. */
+  private static final int HEADER_BYTES = 64;
+
   private final Deserializer<K> keys;
   private final Deserializer<V> values;
   private final List<ConsumerInterceptor<K, V>> interceptors;
@@ -38,6 +42,18 @@ public final class RecordDecoder<K, V> {
     this.interceptors = List.copyOf(interceptors);
     this.usesHeaders =
         keys instanceof Deserializer.WithHeaders || values instanceof Deserializer.WithHeaders;
+  }
+
+  /** Estimates the memory of a record's content from its serialized size. */
+  @Internal
+  public static long sizeOf(ConsumerRecord<?, ?> record) {
+    long size = (long) Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
+    List<RecordHeader> headers = record.headers();
+    for (int i = 0; i < headers.size(); i++) {
+      byte[] value = headers.get(i).value();
+      size += HEADER_BYTES + headers.get(i).key().length() + (value == null ? 0 : value.length);
+    }
+    return size;
   }
 
   public Deserializer<K> keys() {

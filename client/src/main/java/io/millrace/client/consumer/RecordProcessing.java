@@ -64,6 +64,7 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
   private final Host<K, V> host;
   private final Executor executor;
   private final int queueCapacity;
+  private final long queuedBytes;
   private final RecordHandler<K, V> handler;
   private final Map<TopicPartition, ProcessingLane<K, V>> lanes = new HashMap<>();
   private final AtomicInteger work = new AtomicInteger();
@@ -73,11 +74,18 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
   private boolean stopBegun; // under the lock
   private boolean pumping; // under the lock, which the pump releases for the listener
 
+  /** Whether idle lanes get no records until another lane has got a thread. */
+  private volatile boolean awaitsThreads;
+
+  /** The pump begins at the cursor where the budget last ran out, so that no partition starves. */
+  private int firstCursor; // under the lock
+
   RecordProcessing(
-      Host<K, V> host, Executor executor, int queueCapacity, RecordHandler<K, V> handler) {
+      Host<K, V> host, Executor executor, int queueCapacity, long queuedBytes, RecordHandler<K, V> handler) {
     this.host = host;
     this.executor = executor;
     this.queueCapacity = queueCapacity;
+ this.queuedBytes = queuedBytes;
     this.handler = handler;
   }
 
@@ -149,28 +157,49 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
       Set<PartitionCursor> current = Set.copyOf(host.cursors());
       lanes.values().removeIf(lane -> lane.quiet().isDone() && !current.contains(lane.cursor));
     }
-    for (PartitionCursor cursor : List.copyOf(host.cursors())) {
+    LaneBudget budget = new LaneBudget(queuedBytes, lanes.values());
+    List<PartitionCursor> cursors = List.copyOf(host.cursors());
+    int first = firstCursor;
+    for (int i = 0; i < cursors.size(); i++) {
+      int index = (first + i) % cursors.size();
+      if (budget.admitsIdleLanes()) {
+        firstCursor = (index + 1) % cursors.size();
+      }
+      PartitionCursor cursor = cursors.get(index);
       if (cursor.isOpen() && !cursor.isSettled() && cursor.failure != null) {
         host.next(cursor); // throws the reason why it has no position
       }
       ProcessingLane<K, V> lane = cursor.isOpen() && cursor.isSettled() ? laneOf(cursor) : null;
       if (lane != null) {
-        fill(lane);
+        fill(lane, budget);
         if (!lane.isIdle()) {
           filled.add(lane);
         }
       }
     }
+    awaitsThreads = !budget.admitsIdleLanes();
+    // A lane that started during this round has not seen the flag.
+    if (awaitsThreads && new LaneBudget(queuedBytes, lanes.values()).admitsIdleLanes()) {
+      somethingChanged();
+    }
   }
 
-  private void fill(ProcessingLane<K, V> lane) {
+  @Override
+  public void laneStarted() {
+    if (awaitsThreads) {
+      somethingChanged();
+    }
+  }
+
+  private void fill(ProcessingLane<K, V> lane, LaneBudget budget) {
     try {
-      while (lane.hasRoom() && host.mayRead()) {
+      while (lane.hasRoom() && budget.admits(lane) && host.mayRead()) {
         ConsumerRecord<K, V> record = host.next(lane.cursor);
         if (record == null) {
           break;
         }
-        lane.offer(record);
+        budget.add(lane, RecordDecoder.sizeOf(record));
+lane.offer(record);
       }
     } catch (RuntimeException | Error unreadable) {
       if (lane.isIdle()) {
@@ -260,7 +289,7 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
     return ended.copy();
   }
 
-  /** Leaves the stop to a pump that is in the listener. */
+  /** Does nothing while the pump runs the rebalance listener; the pump calls this afterwards. */
   private void beginStop() {
     CompletableFuture<Void> quiet;
     host.lock();

@@ -1,5 +1,7 @@
 package io.millrace.client.consumer;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Metric;
@@ -30,6 +32,10 @@ final class RecordReader<K, V> {
   private final Set<TopicPartition> finished = new LinkedHashSet<>();
   private final Meters meters;
   private int uncounted;
+  private boolean copiesChunks;
+
+  /** By how much the decompressed batches have grown since they were last added up. */
+  private long grownBytes;
 
   /** Calls from the reader to the fetching loop. */
   interface Backchannel {
@@ -55,6 +61,14 @@ final class RecordReader<K, V> {
     return cursors;
   }
 
+  /**
+   * From now on, some partitions may be read much later than others. Each of their chunks would
+   * keep a whole response in memory, so chunks are copied. Other readers save that copy.
+   */
+  void expectUnevenReading() {
+    copiesChunks = true;
+  }
+
   /** Takes what the loop has put into the queue. */
   void takeEvents() {
     for (FetchEvent event = events.poll(); event != null; event = events.poll()) {
@@ -63,7 +77,7 @@ final class RecordReader<K, V> {
         continue; // belongs to an earlier assignment or seek
       }
       if (event instanceof Fetched fetched) {
-        cursor.coming.add(fetched);
+        cursor.coming.add(copiesChunks ? fetched.copy() : fetched);
       } else if (event instanceof Settled settled) {
         cursor.settle(settled);
       } else if (event instanceof Failed failed) {
@@ -108,7 +122,12 @@ final class RecordReader<K, V> {
                 chunk, cursor.position, cursor.leaderEpoch, config.isolation(), config.checkCrcs());
         cursor.reader = reader;
       }
+      long bytesBefore = reader.decompressedBytes();
       RecordIterator record = reader.peek();
+      grownBytes += Math.max(0, reader.decompressedBytes() - bytesBefore);
+      if (grownBytes > ConsumerMemory.decompressedBytes(config) / 4) {
+        shrinkOtherBatches(cursor);
+      }
       cursor.follow(reader);
       if (record != null) {
         ConsumerRecord<K, V> decoded = decoder.decode(cursor.partition, reader.batch(), record);
@@ -123,6 +142,24 @@ final class RecordReader<K, V> {
       loop.consumed(cursor.partition, cursor.generation, reader.chunk().bytes());
       // End this partition's turn even if it has more records, so that it cannot starve the others.
       finished.add(cursor.partition);
+    }
+  }
+
+  /**
+   * Every partition can be in the middle of a batch. If these batches are too large together, each
+   * keeps an equal part. That costs CPU time, but no partition has to wait for another.
+   */
+  private void shrinkOtherBatches(PartitionCursor current) {
+    grownBytes = 0;
+    List<ChunkReader> others = new ArrayList<>();
+    for (PartitionCursor cursor : cursors.values()) {
+      if (cursor != current && cursor.reader != null) {
+        others.add(cursor.reader);
+      }
+    }
+    long limit = ConsumerMemory.decompressedBytes(config);
+    if (others.stream().mapToLong(ChunkReader::decompressedBytes).sum() > limit) {
+      others.forEach(other -> other.shrinkTo(limit / others.size()));
     }
   }
 

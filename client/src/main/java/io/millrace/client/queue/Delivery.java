@@ -1,6 +1,5 @@
 package io.millrace.client.queue;
 
-import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 
 /**
@@ -9,4 +8,4 @@ import io.millrace.protocol.record.RecordBatch;
  * @param broker the leader that holds the lock
  * @param count the delivery count, from 1
  */
-record Delivery(int broker, Partition partition, RecordBatch batch, Record record, int count) {}
+record Delivery(int broker, Partition partition, RecordBatch batch, long offset, int count) {}

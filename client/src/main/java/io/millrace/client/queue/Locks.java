@@ -14,7 +14,7 @@ final class Locks {
 
   private record Key(Partition partition, long offset) {
     Key(Delivery delivery) {
-      this(delivery.partition(), delivery.record().offset());
+      this(delivery.partition(), delivery.offset());
     }
   }
 

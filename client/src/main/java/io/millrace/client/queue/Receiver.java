@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.protocol.record.Record;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.Outcome;
 import io.millrace.client.QueueConfig;
@@ -9,14 +10,14 @@ import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.MissingTopics;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.TaskFailures;
-import java.util.ArrayDeque;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +47,11 @@ final class Receiver implements ShareSession.Listener {
   private final ClusterClient cluster;
   private final String memberId;
   private final Executor handlerThreads;
-  private final Function<Delivery, Outcome> handler;
+  private final BiFunction<Delivery, Record, Outcome> handler;
   private final ShareMembership membership;
   private final Map<Integer, ShareSession> sessions = new HashMap<>();
   private final Map<Integer, Set<Partition>> byLeader = new HashMap<>();
-  private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
+  private final WaitingMessages waiting = new WaitingMessages();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private Set<Partition> assigned = Set.of();
   private Phase phase = Phase.RECEIVING;
@@ -62,7 +63,7 @@ final class Receiver implements ShareSession.Listener {
       ClusterClient cluster,
       String memberId,
       Executor handlerThreads,
-      Function<Delivery, Outcome> handler) {
+      BiFunction<Delivery, Record, Outcome> handler) {
     this.config = config;
     this.cluster = cluster;
     this.memberId = memberId;
@@ -151,18 +152,26 @@ final class Receiver implements ShareSession.Listener {
     int capacity = config.concurrency() + config.prefetch();
     int free = capacity - running - waiting.size();
     // Waiting until half of the prefetched messages are gone avoids a request for each message.
-    if (free > config.prefetch() / 2 && !byLeader.isEmpty()) {
+    if (free > config.prefetch() / 2 && !waiting.isFull() && !byLeader.isEmpty()) {
+ int bytes = WaitingMessages.MAX_BYTES / byLeader.size();
       int part = Math.min(free, (capacity + byLeader.size() - 1) / byLeader.size());
-      byLeader.forEach((broker, partitions) -> session(broker).fetch(partitions, part));
+      byLeader.forEach((broker, partitions) -> session(broker).fetch(partitions, part, bytes));
     }
   }
 
   private void startHandlers() {
-    while (running < config.concurrency() && !waiting.isEmpty()) {
+    while (running < config.concurrency() && waiting.size() > 0) {
       Delivery delivery = waiting.remove();
       if (session(delivery.broker()).checkLock(delivery)) {
+        Record content;
+        try {
+          content = waiting.read(delivery);
+        } catch (RuntimeException | Error unreadable) {
+          fail(unreadable);
+          return;
+        }
         running++;
-        CompletableFuture.supplyAsync(() -> handler.apply(delivery), handlerThreads)
+        CompletableFuture.supplyAsync(() -> handler.apply(delivery, content), handlerThreads)
             .handleAsync(
                 (outcome, thrown) -> {
                   handled(delivery, outcome, thrown);

@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.protocol.record.Record;
 import io.millrace.client.Admin;
 import io.millrace.client.ClientMetrics;
 import io.millrace.client.ConfigChange;
@@ -104,7 +105,7 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
                 config.client().clientId() + "-handler",
                 config.concurrency(),
                 config.concurrency()),
-            delivery -> handle(delivery, handler));
+            (delivery, content) -> handle(delivery, content, handler));
     try {
       runtime.loop().execute(receiver::start);
       stopRequested
@@ -117,11 +118,11 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
     }
   }
 
-  private Outcome handle(Delivery delivery, QueueHandler.WithOutcome<K, V> handler) {
+  private Outcome handle(Delivery delivery, Record content, QueueHandler.WithOutcome<K, V> handler) {
     TopicPartition partition = new TopicPartition(config.topic(), delivery.partition().index());
     long start = meters.now();
     try {
-      ConsumerRecord<K, V> record = decoder.decode(partition, delivery.batch(), delivery.record());
+      ConsumerRecord<K, V> record = decoder.decode(partition, delivery.batch(), content);
       meters.count(Metric.RECORDS_CONSUMED, 1);
       return Objects.requireNonNull(
           handler.handle(new QueueMessage<>(record, delivery.count())),
@@ -130,7 +131,7 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
       LOG.warn(
           "handler failed, releasing the message partition={} offset={} attempt={}",
           partition,
-          delivery.record().offset(),
+          delivery.offset(),
           delivery.count(),
           failure);
       meters.count(Metric.HANDLER_ERRORS, 1);

@@ -63,7 +63,7 @@ final class ShareSession {
   private static final int CLOSE_EPOCH = -1;
   private static final byte RECORD_LIMIT_MODE = 1;
   private static final int MAX_WAIT_MS = 500;
-  private static final int MAX_BYTES = 16 << 20;
+  
 
   /**
    * The maximum fetch wait while a partition is backing off. It is short because Kafka cannot end a
@@ -125,7 +125,7 @@ final class ShareSession {
   /**
    * Asks for messages. If a fetch is in flight and lacks some partitions, ends its wait instead.
    */
-  void fetch(Set<Partition> assigned, int maxRecords) {
+  void fetch(Set<Partition> assigned, int maxRecords, int maxBytes) {
     if (outcomesInDoubt) {
       // A fetch could get those messages again, and the old outcomes would end the new deliveries.
       flush();
@@ -144,10 +144,10 @@ final class ShareSession {
       }
       return;
     }
-    sendFetch(wanted, maxRecords, resting.isEmpty() ? MAX_WAIT_MS : SHORT_WAIT_MS);
+    sendFetch(wanted, maxRecords, maxBytes, resting.isEmpty() ? MAX_WAIT_MS : SHORT_WAIT_MS);
   }
 
-  private void sendFetch(Set<Partition> wanted, int maxRecords, int maxWaitMs) {
+  private void sendFetch(Set<Partition> wanted, int maxRecords, int maxBytes, int maxWaitMs) {
     ShareFetchRequest request =
         ShareFetchRequest.builder()
             .groupId(config.groupId())
@@ -155,7 +155,7 @@ final class ShareSession {
             .shareSessionEpoch(nextEpoch())
             .maxWaitMs(maxWaitMs)
             .minBytes(1)
-            .maxBytes(MAX_BYTES)
+            .maxBytes(maxBytes)
             .maxRecords(maxRecords)
             .batchSize(maxRecords)
             .shareAcquireMode(RECORD_LIMIT_MODE)
@@ -189,7 +189,7 @@ final class ShareSession {
   void acknowledge(Delivery delivery, Outcome outcome) {
     if (locks.remove(delivery)) {
       unsent.add(
-          delivery.partition(), delivery.record().offset(), Acknowledgements.typeOf(outcome));
+          delivery.partition(), delivery.offset(), Acknowledgements.typeOf(outcome));
     }
   }
 
@@ -204,7 +204,7 @@ final class ShareSession {
     if (broken) {
       // Only a fetch can open a session, and none is due while all handlers are busy.
       if (!fetching && (locks.size() > 0 || !unsent.isEmpty())) {
-        sendFetch(Set.of(), 0, 0);
+        sendFetch(Set.of(), 0, WaitingMessages.MAX_BYTES, 0);
       }
       return;
     }
@@ -270,14 +270,16 @@ final class ShareSession {
         data.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
     byte forTheRest = Acknowledgements.GAP;
     try {
-      for (RecordBatch batch : records.batches()) {
+      for (RecordBatch view : records.batches()) {
+        // With a view, one slow message would keep the whole response in memory.
+        RecordBatch batch = new RecordBatch(MemoryRecords.copyOf(view.bytes()).nioBuffer(), 0);
         if (!batch.isCrcValid()) {
           throw new CorruptRecordsException("wrong checksum at offset " + batch.baseOffset());
         }
-        for (Record record : batch.isControl() ? List.<Record>of() : batch.recordList()) {
+        for (Record record : batch.isControl() ? List.<Record>of() : batch.records()) {
           Short count = counts.remove(record.offset());
           if (count != null) {
-            Delivery delivery = new Delivery(broker, partition, batch, record, count);
+            Delivery delivery = new Delivery(broker, partition, batch, record.offset(), count);
             locks.add(delivery, now(), lockNanos);
             listener.delivered(delivery);
           }

@@ -37,6 +37,16 @@ class ChunkReaderTest {
     assertThat(reader.leaderEpoch()).isEqualTo(4);
   }
 
+  @Test
+  void recordThatWasPeekedButNotTaken_survivesAShrink() {
+    ChunkReader reader = read(data(0, 3), data(1, 3));
+    reader.peek();
+
+    reader.shrinkTo(32);
+
+    assertThat(requireNonNull(reader.peek()).offset()).isZero();
+  }
+
   private static RecordBatch data(long offset, int leaderEpoch) {
     return place(
         new RecordBatchBuilder(1_000).append(0, null, new byte[1]).build(), offset, leaderEpoch);

@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.protocol.record.Compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Outcome;
@@ -48,22 +49,11 @@ class ReceiverTest {
   private final List<Long> renewed = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final List<Integer> acceptedBeforeEachFetch = new ArrayList<>();
-  private final Receiver receiver =
-      new Receiver(
-          Queue.builder("jobs")
-              .bootstrapServers("localhost:1")
-              .concurrency(2)
-              .prefetch(1)
-              .maxRenewal(Duration.ofSeconds(20))
-              .config(),
-          SimulatedClient.cluster(loop, loop, links, "localhost:1"),
-          "member",
-          runningHandlers::add,
-          delivery -> {
-            handled.add(delivery.record().offset());
-            return Outcome.ACCEPT;
-          });
-  private int leader = 1;
+  private final Receiver receiver = receiver(1);
+
+  private int valueBytes = 1;
+ private Compression compression = Compression.NONE;
+private int leader = 1;
   private int silentBroker = -1;
   private long nextOffset;
   private List<Integer> assigned = List.of(0);
@@ -73,6 +63,18 @@ class ReceiverTest {
 
   private ErrorCode acknowledgeError = ErrorCode.NONE;
   private ErrorCode nextHeartbeatError = ErrorCode.NONE;
+
+  private Receiver receiver(int prefetch) {
+    return new Receiver(
+          Queue.builder("jobs").bootstrapServers("localhost:1").concurrency(2).prefetch(prefetch).maxRenewal(Duration.ofSeconds(20)).config(),
+          SimulatedClient.cluster(loop, loop, links, "localhost:1"),
+          "member",
+          runningHandlers::add,
+          (delivery, content) -> {
+            handled.add(content.offset());
+            return Outcome.ACCEPT;
+          });
+  }
 
   @BeforeEach
   void start() {
@@ -90,6 +92,28 @@ class ReceiverTest {
 
     assertThat(accepted).containsExactly(0L, 1L);
     assertThat(nextOffset).isEqualTo(5);
+  }
+
+  @Test
+  void largeMessages_stopTheFetchingBeforeThePrefetchIsReached() {
+    valueBytes = 1 << 20;
+    long before = nextOffset;
+
+    loop.run(receiver(100)::start);
+    loop.advanceMillis(1_000);
+
+    assertThat(nextOffset - before).isEqualTo(16);
+  }
+
+  @Test
+  void compressedMessages_reachTheirHandlersInOrder() {
+    compression = Compression.GZIP;
+
+    for (int i = 0; i < 3; i++) {
+      finishHandlers();
+    }
+
+    assertThat(handled).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
   }
 
   @Test
@@ -319,10 +343,10 @@ class ReceiverTest {
     }
     acceptedBeforeEachFetch.add(accepted.size());
     long first = nextOffset;
-    nextOffset += request.maxRecords();
-    RecordBatchBuilder batch = new RecordBatchBuilder(1024).baseOffset(first);
+    nextOffset += Math.min(request.maxRecords(), request.maxBytes() / valueBytes);
+    RecordBatchBuilder batch = new RecordBatchBuilder(compression, Compression.DEFAULT_LEVEL, 1024).baseOffset(first);
     for (long offset = first; offset <= nextOffset; offset++) {
-      batch.append(0, null, new byte[1]);
+      batch.append(0, null, new byte[valueBytes]);
     }
     var data =
         ShareFetchResponse.PartitionData.builder()

@@ -1,5 +1,6 @@
 package io.millrace.client.simulated;
 
+import io.millrace.protocol.record.Compression;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -65,6 +66,9 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
 
   /** Whether the topic can be looked up by name; if false, only by id. */
   public boolean knowsNames = true;
+
+  /** Values are padded to this size, and then compressed; 0 for neither. */
+  public int valueBytes;
 
   public int requests;
   public final List<RequestMessage> seen = new ArrayList<>();
@@ -299,14 +303,15 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
     return FetchResponse.builder().responses(topics).build();
   }
 
-  private static MemoryRecords records(int partition, long from, long end) {
+  private MemoryRecords records(int partition, long from, long end) {
     if (from >= end) {
       return MemoryRecords.EMPTY;
     }
     RecordBatchBuilder batch =
-        new RecordBatchBuilder(1 << 20).baseOffset(from).partitionLeaderEpoch(3);
+        new RecordBatchBuilder(valueBytes > 0 ? Compression.LZ4 : Compression.NONE, Compression.DEFAULT_LEVEL, 1 << 20).baseOffset(from).partitionLeaderEpoch(3);
     for (long offset = from; offset < Math.min(end, from + MOST_RECORDS); offset++) {
-      batch.append(offset, null, (partition + ":" + offset).getBytes(StandardCharsets.UTF_8));
+      byte[] value = (partition + ":" + offset).getBytes(StandardCharsets.UTF_8);
+ batch.append(offset, null, Arrays.copyOf(value, Math.max(value.length, valueBytes)));
     }
     return batch.build();
   }

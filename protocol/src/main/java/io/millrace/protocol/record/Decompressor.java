@@ -7,6 +7,12 @@ package io.millrace.protocol.record;
 public final class Decompressor {
   private final GrowingBytes memory = new GrowingBytes(0);
 
+  /** The size of the buffer, which never shrinks. */
+  @Internal
+  public int capacity() {
+    return memory.array().length;
+  }
+
   /**
    * The records of a batch, valid until the next call. The caller must verify the checksum.
    *

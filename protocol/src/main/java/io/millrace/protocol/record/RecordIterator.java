@@ -1,5 +1,6 @@
 package io.millrace.protocol.record;
 
+import io.millrace.api.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,6 +38,10 @@ public final class RecordIterator extends RecordBytes implements Iterator<Record
   private List<Header> headers = List.of();
 
   RecordIterator(RecordBatch batch, ByteBuffer bytes) {
+    this(batch, bytes, batch.recordCount());
+  }
+
+  private RecordIterator(RecordBatch batch, ByteBuffer bytes, int count) {
     super(bytes);
     this.readOnly = bytes.asReadOnlyBuffer();
     this.baseOffset = batch.baseOffset();
@@ -45,7 +50,7 @@ public final class RecordIterator extends RecordBytes implements Iterator<Record
         batch.timestampType() == TimestampType.LOG_APPEND_TIME
             ? batch.maxTimestamp()
             : RecordBatch.NO_TIMESTAMP;
-    this.count = batch.recordCount();
+    this.count = count;
     if (count < 0) {
       throw new CorruptRecordsException(
           "batch claims " + count + " records, baseOffset=" + baseOffset);
@@ -106,6 +111,44 @@ public final class RecordIterator extends RecordBytes implements Iterator<Record
       throw corrupt("record claims " + length + " bytes and has " + (length - end + position));
     }
     done++;
+  }
+
+  /** The number of records after the current one. */
+  @Internal
+  public int remaining() {
+    return count - done;
+  }
+
+  /** The size of all records of this iterator. */
+  @Internal
+  public int sizeInBytes() {
+    return bytes.limit();
+  }
+
+  /**
+   * An iterator over a copy of the next records that fit into {@code maxBytes}, which may be none.
+   * This iterator must not be used afterwards.
+   */
+  @Internal
+  public RecordIterator copyNext(RecordBatch batch, long maxBytes) {
+    int start = position;
+    int length = 0;
+    int copied = 0;
+    try {
+      while (done < count) {
+        advance();
+        if (position - start > maxBytes) {
+          break;
+        }
+        length = position - start;
+        copied++;
+      }
+    } catch (CorruptRecordsException ignored) {
+      // The copy ends before the bad record, which fails again when the caller reads on.
+    }
+    byte[] copy = new byte[length];
+    bytes.get(start, copy);
+    return new RecordIterator(batch, ByteBuffer.wrap(copy), copied);
   }
 
   public long offset() {

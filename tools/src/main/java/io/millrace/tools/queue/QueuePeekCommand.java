@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
 final class QueuePeekCommand implements Callable<Integer> {
 
   private static final int PAGE_MESSAGES = 100;
+  private static final int PAGE_BYTES = 8 << 20;
   private static final int CELL_CHARS = 60;
 
   @Mixin private ClusterOptions cluster;
@@ -121,7 +122,7 @@ final class QueuePeekCommand implements Callable<Integer> {
       List<PeekedMessage> page =
           cluster.await(
               admin.peekQueue(
-                  partition, queue.group(), next, Math.min(PAGE_MESSAGES, limit - shown)));
+                  partition, queue.group(), next, Math.min(PAGE_MESSAGES, limit - shown), PAGE_BYTES));
       if (page.isEmpty()) {
         break;
       }

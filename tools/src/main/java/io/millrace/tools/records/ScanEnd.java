@@ -1,5 +1,7 @@
 package io.millrace.tools.records;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicPartition;
@@ -19,6 +21,7 @@ final class ScanEnd {
   private final List<TopicPartition> partitions;
   private final @Nullable Long untilMillis;
   private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private final Set<TopicPartition> finished = new HashSet<>();
   private boolean isKnown;
 
   ScanEnd(
@@ -63,7 +66,10 @@ final class ScanEnd {
     if (record.offset() < ends.getOrDefault(partition, Long.MAX_VALUE)) {
       return true;
     }
-    consumer.pause(List.of(partition));
+    if (finished.add(partition)) {
+      consumer.pause(List.of(partition));
+      consumer.seek(partition, record.offset()); // frees the prefetched records, which a pause keeps
+    }
     return false;
   }
 

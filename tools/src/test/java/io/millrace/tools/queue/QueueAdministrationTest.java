@@ -1,5 +1,6 @@
 package io.millrace.tools.queue;
 
+import io.millrace.client.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Outcome;
@@ -55,6 +56,15 @@ class QueueAdministrationTest {
     assertThat(ok("queue purge fresh --dry-run")).contains("Would remove 3 messages");
     assertThat(ok("queue purge fresh")).contains("Removed 3 messages");
     assertThat(ok("queue peek fresh")).contains("No messages.");
+  }
+
+  @Test
+  void peek_endsAtItsBytes() {
+    ok("queue send sized one two six");
+
+    var page = node.admin().peekQueue(new TopicPartition("sized", 0), "sized", 0, 10, 5);
+
+    assertThat(CommandNode.get(page)).hasSize(2);
   }
 
   @Test

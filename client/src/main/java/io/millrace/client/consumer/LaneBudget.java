@@ -1,0 +1,38 @@
+package io.millrace.client.consumer;
+
+import java.util.Collection;
+
+/**
+ * The bytes that one round of the pump may add to the lanes. Used under the consumer's lock.
+ *
+ * <p>Records behind a slow handler or in a paused lane can use up the limit. An idle lane therefore
+ * still gets one record, unless enough records already wait for a thread.
+ */
+final class LaneBudget {
+  /** The limit is enough for this many full lanes. */
+  private static final int FULL_LANES = 16;
+
+  private final long limit;
+  private long queued;
+  private long waitingForThreads;
+
+  LaneBudget(long limit, Collection<? extends ProcessingLane<?, ?>> lanes) {
+    this.limit = limit;
+    lanes.forEach(lane -> add(lane, lane.queuedBytes()));
+  }
+
+  boolean admitsIdleLanes() {
+    return waitingForThreads < limit;
+  }
+
+  boolean admits(ProcessingLane<?, ?> lane) {
+    return (queued < limit && lane.queuedBytes() < limit / FULL_LANES) || (admitsIdleLanes() && lane.isIdle());
+  }
+
+  void add(ProcessingLane<?, ?> lane, long bytes) {
+    queued += bytes;
+    if (lane.waitsForThread()) {
+      waitingForThreads += bytes;
+    }
+  }
+}
