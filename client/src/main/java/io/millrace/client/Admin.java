@@ -617,7 +617,11 @@ public interface Admin extends AutoCloseable {
    * that no further messages exist.
    */
   default CompletableFuture<List<PeekedMessage>> peekQueue(
-      TopicPartition partition, String groupId, long fromOffset, int maxMessages, long enoughBytes) {
+      TopicPartition partition,
+      String groupId,
+      long fromOffset,
+      int maxMessages,
+      long enoughBytes) {
     return peekQueue(partition, groupId, fromOffset, maxMessages);
   }
 

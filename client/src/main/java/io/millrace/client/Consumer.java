@@ -199,7 +199,8 @@ public interface Consumer<K, V> extends AutoCloseable {
    * <p>The {@link RebalanceListener} runs on the same executor. If all its threads are busy, a
    * rebalance has to wait.
    *
-   * @param queuedPerPartition the maximum number of queued records per partition; fewer are queued if they are large, as {@code fetch.buffer.memory} decides
+   * @param queuedPerPartition the maximum number of queued records per partition; fewer are queued
+   *     if they are large, as {@code fetch.buffer.memory} decides
    */
   Processing process(Executor executor, int queuedPerPartition, RecordHandler<K, V> handler);
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     in a response
  * @param maxPollRecords {@code max.poll.records}
  * @param fetchBufferMemory {@code fetch.buffer.memory} (only in Millrace): memory for prefetched
- *     records; the limits for responses, decompressed batches and decoded records are fractions of this size
+ *     records; the limits for responses, decompressed batches and decoded records are fractions of
+ *     this size
  * @param checkCrcs {@code check.crcs}
  * @param clientRack {@code client.rack}: the rack of this client, to read from a replica in the
  *     same rack; empty to read from the leader

@@ -62,8 +62,9 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
    * How many messages to fetch ahead of the handlers: 0 to 10,000. This speeds up quick handlers,
    * but keeps these messages from other receivers. Default: 0.
    *
-   * <p>The queue stops fetching when it holds {@code concurrency + prefetch} messages, or when 16 MiB of batches are waiting. Fetches that
-   * already wait at other brokers can still deliver their part of that number.
+   * <p>The queue stops fetching when it holds {@code concurrency + prefetch} messages, or when 16
+   * MiB of batches are waiting. Fetches that already wait at other brokers can still deliver their
+   * part of that number.
    */
   public QueueBuilder<K, V> prefetch(int messages) {
     prefetch = messages;

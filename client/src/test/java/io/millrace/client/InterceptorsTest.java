@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -71,11 +71,14 @@ class InterceptorsTest {
   void arraysOfKafkasSerializersAndOfHeaders_canBeReusedAfterSend() {
     byte[] reused = new byte[1];
     try (var producer = producer(KafkaSerdes.<String>serializer((topic, data) -> reused)).build()) {
-      synchronized (cluster) { // without metadata, the records cannot reach a batch yet
-        for (reused[0] = 'a'; reused[0] <= 'c'; reused[0]++) {
-          producer.send(ORDER.withHeader("letter", reused));
-        }
-      }
+      // While the cluster is locked, no metadata arrives, so no record reaches a batch.
+      cluster.locked(
+          () -> {
+            for (reused[0] = 'a'; reused[0] <= 'c'; reused[0]++) {
+              producer.send(ORDER.withHeader("letter", reused));
+            }
+            return true;
+          });
     }
 
     List<String> read = new ArrayList<>();

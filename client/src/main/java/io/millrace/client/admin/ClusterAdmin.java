@@ -648,8 +648,13 @@ public final class ClusterAdmin implements Admin {
 
   @Override
   public CompletableFuture<List<PeekedMessage>> peekQueue(
-      TopicPartition partition, String groupId, long fromOffset, int maxMessages, long enoughBytes) {
-    return counted(new QueuePeek(queues, partition, groupId, maxMessages, enoughBytes).from(fromOffset));
+      TopicPartition partition,
+      String groupId,
+      long fromOffset,
+      int maxMessages,
+      long enoughBytes) {
+    return counted(
+        new QueuePeek(queues, partition, groupId, maxMessages, enoughBytes).from(fromOffset));
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.millrace.client.admin;
 
-import io.millrace.client.consumer.RecordDecoder;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.PeekedMessage;
 import io.millrace.client.PeekedMessage.State;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.consumer.RecordDecoder;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.PeekedRecord;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +25,12 @@ final class QueuePeek {
   private final List<PeekedMessage> messages = new ArrayList<>();
   private long bytesLeft;
 
-  QueuePeek(QueueOperations queues, TopicPartition partition, String groupId, int maxMessages, long enoughBytes) {
+  QueuePeek(
+      QueueOperations queues,
+      TopicPartition partition,
+      String groupId,
+      int maxMessages,
+      long enoughBytes) {
     if (maxMessages < 1) {
       throw new IllegalArgumentException("maxMessages is " + maxMessages + ", expected 1 or more");
     }
@@ -33,7 +38,7 @@ final class QueuePeek {
     this.partition = partition;
     this.groupId = groupId;
     this.maxMessages = maxMessages;
- this.bytesLeft = enoughBytes;
+    this.bytesLeft = enoughBytes;
   }
 
   /**
@@ -69,10 +74,10 @@ final class QueuePeek {
                 PeekedRecord state = open.get(record.offset());
                 if (state != null) {
                   messages.add(message(record, state));
- bytesLeft -= RecordDecoder.sizeOf(record);
- if (bytesLeft <= 0) {
- return CompletableFuture.completedFuture(messages);
- }
+                  bytesLeft -= RecordDecoder.sizeOf(record);
+                  if (bytesLeft <= 0) {
+                    return CompletableFuture.completedFuture(messages);
+                  }
                 }
               }
               Long next = open.higherKey(records.get(records.size() - 1).offset());

@@ -242,5 +242,4 @@ final class RecordLookup {
     // Only control records, or the rest of a compacted batch. Continue after them.
     offsets.put(partition, next);
   }
-
-  }
+}

@@ -161,7 +161,7 @@ final class ChunkReader {
       advanceTo(batch.nextOffset());
       batch = null;
       records = null;
- copiedBytes = 0;
+      copiedBytes = 0;
     }
     if (!batches.hasNext()) {
       return false;

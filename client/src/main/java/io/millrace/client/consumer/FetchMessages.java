@@ -33,7 +33,11 @@ final class FetchMessages {
    * every response.
    */
   static FetchRequest request(
-      List<FetchTarget> targets, ClusterView view, ConsumerConfig config, Duration maxWait, int maxBytes) {
+      List<FetchTarget> targets,
+      ClusterView view,
+      ConsumerConfig config,
+      Duration maxWait,
+      int maxBytes) {
     List<FetchTopic> topics = new ArrayList<>();
     for (int next = 0; next < targets.size(); ) {
       String topic = targets.get(next).partition.topic();

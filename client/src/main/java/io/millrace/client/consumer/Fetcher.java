@@ -321,7 +321,12 @@ final class Fetcher {
         .send(
             broker,
             link,
-            FetchMessages.request(wanted, view, config, maxWait(broker, link, view), ConsumerMemory.responseBytes(config, fetching.size())),
+            FetchMessages.request(
+                wanted,
+                view,
+                config,
+                maxWait(broker, link, view),
+                ConsumerMemory.responseBytes(config, fetching.size())),
             timeout)
         .whenComplete(
             (answer, failure) -> {

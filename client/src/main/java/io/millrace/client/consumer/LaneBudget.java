@@ -9,15 +9,17 @@ import java.util.Collection;
  * still gets one record, unless enough records already wait for a thread.
  */
 final class LaneBudget {
-  /** The limit is enough for this many full lanes. */
+  /** Lanes share the limit equally, but with more lanes than this, most are usually empty. */
   private static final int FULL_LANES = 16;
 
   private final long limit;
+  private final long laneLimit;
   private long queued;
   private long waitingForThreads;
 
-  LaneBudget(long limit, Collection<? extends ProcessingLane<?, ?>> lanes) {
+  LaneBudget(long limit, int partitions, Collection<? extends ProcessingLane<?, ?>> lanes) {
     this.limit = limit;
+    this.laneLimit = limit / Math.max(1, Math.min(FULL_LANES, partitions));
     lanes.forEach(lane -> add(lane, lane.queuedBytes()));
   }
 
@@ -26,7 +28,8 @@ final class LaneBudget {
   }
 
   boolean admits(ProcessingLane<?, ?> lane) {
-    return (queued < limit && lane.queuedBytes() < limit / FULL_LANES) || (admitsIdleLanes() && lane.isIdle());
+    return (queued < limit && lane.queuedBytes() < laneLimit)
+        || (admitsIdleLanes() && lane.isIdle());
   }
 
   void add(ProcessingLane<?, ?> lane, long bytes) {

@@ -300,7 +300,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     gate.enter();
     try {
       assignment.setPaused(partitions, paused);
- reader.expectUnevenReading();
+      reader.expectUnevenReading();
       readers.somethingChanged();
     } finally {
       gate.leave();
@@ -340,7 +340,8 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     while (true) {
       gate.throwIfWoken();
       readers.attend();
-      ConsumerRecords<K, V> records = readers.collect(config.maxPollRecords(), ConsumerMemory.decodedBytes(config));
+      ConsumerRecords<K, V> records =
+          readers.collect(config.maxPollRecords(), ConsumerMemory.decodedBytes(config));
       long left = deadlineNanos - runtime.clock().monotonicNanos();
       if (!records.isEmpty() || left <= 0) {
         return records;
@@ -364,7 +365,8 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     gate.enter();
     try {
       readers.requireNone();
-      return readers.process(executor, queuedPerPartition, ConsumerMemory.decodedBytes(config), handler);
+      return readers.process(
+          executor, queuedPerPartition, ConsumerMemory.decodedBytes(config), handler);
     } finally {
       gate.leave();
     }

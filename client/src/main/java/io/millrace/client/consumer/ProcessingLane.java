@@ -107,7 +107,7 @@ final class ProcessingLane<K, V> {
       comesNext(record);
     }
     offeredBytes += RecordDecoder.sizeOf(record);
-if (!queue.offer(record)) {
+    if (!queue.offer(record)) {
       throw new IllegalStateException("no room in the lane of " + cursor.partition);
     }
     offered++;
@@ -171,14 +171,14 @@ if (!queue.offer(record)) {
     while (true) {
       int seen = work.get();
       handlingThread = Thread.currentThread();
- owner.laneStarted();
+      owner.laneStarted();
       while (!stopped && !paused && !owner.isStopping() && left > 0) {
         ConsumerRecord<K, V> record = queue.poll();
         if (record == null) {
           break;
         }
         left--;
- takenBytes.setRelease(takenBytes.getPlain() + RecordDecoder.sizeOf(record));
+        takenBytes.setRelease(takenBytes.getPlain() + RecordDecoder.sizeOf(record));
         handle(record);
       }
       handlingThread = null;

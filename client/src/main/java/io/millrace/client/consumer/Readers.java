@@ -91,7 +91,7 @@ final class Readers<K, V> {
   ConsumerRecords<K, V> collect(int most, long enoughBytes) {
     Map<TopicPartition, List<ConsumerRecord<K, V>>> found = new LinkedHashMap<>();
     int count = 0;
- long bytes = 0;
+    long bytes = 0;
     try {
       for (PartitionCursor cursor : reader.cursors().values()) {
         List<ConsumerRecord<K, V>> records = null;
@@ -107,7 +107,7 @@ final class Readers<K, V> {
           }
           records.add(record);
           count++;
- bytes += RecordDecoder.sizeOf(record);
+          bytes += RecordDecoder.sizeOf(record);
         }
         if (count == most || bytes >= enoughBytes) {
           break;
@@ -204,9 +204,10 @@ final class Readers<K, V> {
     if (isClosing) {
       throw ReadGate.closedFailure();
     }
-    RecordProcessing<K, V> fresh = new RecordProcessing<>(new Host(), executor, queued, queuedBytes, handler);
+    RecordProcessing<K, V> fresh =
+        new RecordProcessing<>(new Host(), executor, queued, queuedBytes, handler);
     processing = fresh;
- reader.expectUnevenReading();
+    reader.expectUnevenReading();
     gate.share(true);
     lastPoll.forget();
     back();

@@ -47,7 +47,8 @@ public final class RecordDecoder<K, V> {
   /** Estimates the memory of a record's content from its serialized size. */
   @Internal
   public static long sizeOf(ConsumerRecord<?, ?> record) {
-    long size = (long) Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
+    long size =
+        (long) Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
     List<RecordHeader> headers = record.headers();
     for (int i = 0; i < headers.size(); i++) {
       byte[] value = headers.get(i).value();

@@ -81,11 +81,15 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
   private int firstCursor; // under the lock
 
   RecordProcessing(
-      Host<K, V> host, Executor executor, int queueCapacity, long queuedBytes, RecordHandler<K, V> handler) {
+      Host<K, V> host,
+      Executor executor,
+      int queueCapacity,
+      long queuedBytes,
+      RecordHandler<K, V> handler) {
     this.host = host;
     this.executor = executor;
     this.queueCapacity = queueCapacity;
- this.queuedBytes = queuedBytes;
+    this.queuedBytes = queuedBytes;
     this.handler = handler;
   }
 
@@ -157,7 +161,7 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
       Set<PartitionCursor> current = Set.copyOf(host.cursors());
       lanes.values().removeIf(lane -> lane.quiet().isDone() && !current.contains(lane.cursor));
     }
-    LaneBudget budget = new LaneBudget(queuedBytes, lanes.values());
+    LaneBudget budget = budget();
     List<PartitionCursor> cursors = List.copyOf(host.cursors());
     int first = firstCursor;
     for (int i = 0; i < cursors.size(); i++) {
@@ -179,9 +183,13 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
     }
     awaitsThreads = !budget.admitsIdleLanes();
     // A lane that started during this round has not seen the flag.
-    if (awaitsThreads && new LaneBudget(queuedBytes, lanes.values()).admitsIdleLanes()) {
+    if (awaitsThreads && budget().admitsIdleLanes()) {
       somethingChanged();
     }
+  }
+
+  private LaneBudget budget() {
+    return new LaneBudget(queuedBytes, host.cursors().size(), lanes.values());
   }
 
   @Override
@@ -199,7 +207,7 @@ final class RecordProcessing<K, V> implements Processing, Progress, ProcessingLa
           break;
         }
         budget.add(lane, RecordDecoder.sizeOf(record));
-lane.offer(record);
+        lane.offer(record);
       }
     } catch (RuntimeException | Error unreadable) {
       if (lane.isIdle()) {

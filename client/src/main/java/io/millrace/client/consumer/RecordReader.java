@@ -1,7 +1,5 @@
 package io.millrace.client.consumer;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Metric;
@@ -12,8 +10,10 @@ import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.client.consumer.FetchEvent.Settled;
 import io.millrace.client.metrics.Meters;
 import io.millrace.protocol.record.RecordIterator;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.millrace.client.queue;
 
-import io.millrace.protocol.record.Record;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.Outcome;
 import io.millrace.client.QueueConfig;
@@ -10,7 +9,7 @@ import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.MissingTopics;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.TaskFailures;
-
+import io.millrace.protocol.record.Record;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -153,7 +152,7 @@ final class Receiver implements ShareSession.Listener {
     int free = capacity - running - waiting.size();
     // Waiting until half of the prefetched messages are gone avoids a request for each message.
     if (free > config.prefetch() / 2 && !waiting.isFull() && !byLeader.isEmpty()) {
- int bytes = WaitingMessages.MAX_BYTES / byLeader.size();
+      int bytes = WaitingMessages.MAX_BYTES / byLeader.size();
       int part = Math.min(free, (capacity + byLeader.size() - 1) / byLeader.size());
       byLeader.forEach((broker, partitions) -> session(broker).fetch(partitions, part, bytes));
     }

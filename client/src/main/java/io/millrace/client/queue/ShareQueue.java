@@ -1,6 +1,5 @@
 package io.millrace.client.queue;
 
-import io.millrace.protocol.record.Record;
 import io.millrace.client.Admin;
 import io.millrace.client.ClientMetrics;
 import io.millrace.client.ConfigChange;
@@ -28,6 +27,7 @@ import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.Record;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +118,8 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
     }
   }
 
-  private Outcome handle(Delivery delivery, Record content, QueueHandler.WithOutcome<K, V> handler) {
+  private Outcome handle(
+      Delivery delivery, Record content, QueueHandler.WithOutcome<K, V> handler) {
     TopicPartition partition = new TopicPartition(config.topic(), delivery.partition().index());
     long start = meters.now();
     try {

@@ -63,7 +63,6 @@ final class ShareSession {
   private static final int CLOSE_EPOCH = -1;
   private static final byte RECORD_LIMIT_MODE = 1;
   private static final int MAX_WAIT_MS = 500;
-  
 
   /**
    * The maximum fetch wait while a partition is backing off. It is short because Kafka cannot end a
@@ -188,8 +187,7 @@ final class ShareSession {
   /** Notes the outcome for the next {@link #flush}. */
   void acknowledge(Delivery delivery, Outcome outcome) {
     if (locks.remove(delivery)) {
-      unsent.add(
-          delivery.partition(), delivery.offset(), Acknowledgements.typeOf(outcome));
+      unsent.add(delivery.partition(), delivery.offset(), Acknowledgements.typeOf(outcome));
     }
   }
 

@@ -72,8 +72,14 @@ final class WaitingMessages {
   }
 
   private static Record copyOf(Record record) {
-    return new Record(record.offset(), record.timestamp(), copyOf(record.key()), copyOf(record.value()),
-        record.headers().stream().map(header -> new Header(header.key(), copyOf(header.value()))).toList());
+    return new Record(
+        record.offset(),
+        record.timestamp(),
+        copyOf(record.key()),
+        copyOf(record.value()),
+        record.headers().stream()
+            .map(header -> new Header(header.key(), copyOf(header.value())))
+            .toList());
   }
 
   private static @Nullable ByteBuffer copyOf(@Nullable ByteBuffer view) {

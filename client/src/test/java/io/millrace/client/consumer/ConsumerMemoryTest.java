@@ -1,7 +1,8 @@
 package io.millrace.client.consumer;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.Deserializers;
@@ -13,9 +14,9 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import java.time.Duration;
-import java.util.List;
-import java.util.ArrayList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,8 @@ class ConsumerMemoryTest {
   private Consumer<String, String> consumerWithBacklog(int valueBytes) {
     harness.brokers.valueBytes = valueBytes;
     harness.brokers.produce(RECORDS);
-    var consumer = harness.member(builder -> builder.fetchBufferMemory(16L * valueBytes)).consumer();
+    var consumer =
+        harness.member(builder -> builder.fetchBufferMemory(16L * valueBytes)).consumer();
     consumer.assign(IntStream.range(0, PARTITIONS).mapToObj(GroupHarness::partition).toList());
     harness.loop.advanceMillis(1_000);
     return consumer;
@@ -59,10 +61,14 @@ class ConsumerMemoryTest {
     var consumer = consumerWithBacklog(1 << 20);
     List<Integer> handled = new ArrayList<>();
 
-    var processing = consumer.process(tasks::add, record -> {
-          handled.add(record.partition());
-          assertThat(consumer.metrics().value(Metric.RECORDS_CONSUMED) - handled.size()).isLessThanOrEqualTo(4);
-        });
+    var processing =
+        consumer.process(
+            tasks::add,
+            record -> {
+              handled.add(record.partition());
+              assertThat(consumer.metrics().value(Metric.RECORDS_CONSUMED) - handled.size())
+                  .isLessThanOrEqualTo(4);
+            });
     runTasks();
 
     assertThat(processing.ended()).isNotDone();
@@ -75,7 +81,9 @@ class ConsumerMemoryTest {
     var consumer = consumerWithBacklog(10_000);
     List<String> events = new ArrayList<>();
 
-    consumer.process(tasks::add, record -> {
+    consumer.process(
+        tasks::add,
+        record -> {
           events.add("begin");
           runTasks(); // as other threads would, while this handler is busy
           events.add("end");
@@ -89,7 +97,10 @@ class ConsumerMemoryTest {
   void responsesOfAllBrokers_shareHalfOfTheBuffer() {
     consumerWithBacklog(10_000);
 
-    assertThat(harness.brokers.seen).filteredOn(FetchRequest.class::isInstance).map(request -> ((FetchRequest) request).maxBytes()).containsOnly(80_000);
+    assertThat(harness.brokers.seen)
+        .filteredOn(FetchRequest.class::isInstance)
+        .map(request -> ((FetchRequest) request).maxBytes())
+        .containsOnly(80_000);
     assertThat(ConsumerMemory.responseBytes(config(160_000), 8)).isEqualTo(10_000);
   }
 
@@ -97,7 +108,7 @@ class ConsumerMemoryTest {
   @EnumSource
   void partitionsInTheMiddleOfLargeBatches_keepOnlyAPart_andSkipNoRecord(Compression codec) {
     var reader = reader(new EventQueue());
-for (int i = 0; i < PARTITIONS; i++) {
+    for (int i = 0; i < PARTITIONS; i++) {
       var batch = new RecordBatchBuilder(codec, Compression.DEFAULT_LEVEL, 1 << 20);
       for (byte offset = 0; offset < 30; offset++) {
         batch.append(0, new byte[] {offset}, new byte[1_000]);
@@ -111,7 +122,11 @@ for (int i = 0; i < PARTITIONS; i++) {
       for (PartitionCursor cursor : reader.cursors().values()) {
         assertThat(requireNonNull(reader.next(cursor)).key()).containsExactly(offset);
       }
-      assertThat(reader.cursors().values().stream().mapToLong(cursor -> requireNonNull(cursor.reader).decompressedBytes()).sum()).isLessThan(120_000);
+      assertThat(
+              reader.cursors().values().stream()
+                  .mapToLong(cursor -> requireNonNull(cursor.reader).decompressedBytes())
+                  .sum())
+          .isLessThan(120_000);
     }
   }
 
@@ -132,11 +147,19 @@ for (int i = 0; i < PARTITIONS; i++) {
   }
 
   private static RecordReader<byte[], byte[]> reader(EventQueue events) {
-    return new RecordReader<>(config(100_000), new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes()), events, new NoFetcher(), new Meters("test", Clock.system()));
+    return new RecordReader<>(
+        config(100_000),
+        new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes()),
+        events,
+        new NoFetcher(),
+        new Meters("test", Clock.system()));
   }
 
   private static ConsumerConfig config(long bufferBytes) {
-    return Consumer.builder().bootstrapServers("localhost:1").fetchBufferMemory(bufferBytes).config();
+    return Consumer.builder()
+        .bootstrapServers("localhost:1")
+        .fetchBufferMemory(bufferBytes)
+        .config();
   }
 
   private static final class NoFetcher implements RecordReader.Backchannel {

@@ -1,6 +1,5 @@
 package io.millrace.client.queue;
 
-import io.millrace.protocol.record.Compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Outcome;
@@ -23,6 +22,7 @@ import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.ShareFetchResponse;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,8 +52,8 @@ class ReceiverTest {
   private final Receiver receiver = receiver(1);
 
   private int valueBytes = 1;
- private Compression compression = Compression.NONE;
-private int leader = 1;
+  private Compression compression = Compression.NONE;
+  private int leader = 1;
   private int silentBroker = -1;
   private long nextOffset;
   private List<Integer> assigned = List.of(0);
@@ -66,14 +66,19 @@ private int leader = 1;
 
   private Receiver receiver(int prefetch) {
     return new Receiver(
-          Queue.builder("jobs").bootstrapServers("localhost:1").concurrency(2).prefetch(prefetch).maxRenewal(Duration.ofSeconds(20)).config(),
-          SimulatedClient.cluster(loop, loop, links, "localhost:1"),
-          "member",
-          runningHandlers::add,
-          (delivery, content) -> {
-            handled.add(content.offset());
-            return Outcome.ACCEPT;
-          });
+        Queue.builder("jobs")
+            .bootstrapServers("localhost:1")
+            .concurrency(2)
+            .prefetch(prefetch)
+            .maxRenewal(Duration.ofSeconds(20))
+            .config(),
+        SimulatedClient.cluster(loop, loop, links, "localhost:1"),
+        "member",
+        runningHandlers::add,
+        (delivery, content) -> {
+          handled.add(content.offset());
+          return Outcome.ACCEPT;
+        });
   }
 
   @BeforeEach
@@ -344,7 +349,8 @@ private int leader = 1;
     acceptedBeforeEachFetch.add(accepted.size());
     long first = nextOffset;
     nextOffset += Math.min(request.maxRecords(), request.maxBytes() / valueBytes);
-    RecordBatchBuilder batch = new RecordBatchBuilder(compression, Compression.DEFAULT_LEVEL, 1024).baseOffset(first);
+    RecordBatchBuilder batch =
+        new RecordBatchBuilder(compression, Compression.DEFAULT_LEVEL, 1024).baseOffset(first);
     for (long offset = first; offset <= nextOffset; offset++) {
       batch.append(0, null, new byte[valueBytes]);
     }

@@ -1,6 +1,5 @@
 package io.millrace.client.simulated;
 
-import io.millrace.protocol.record.Compression;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -21,6 +20,7 @@ import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import java.nio.charset.StandardCharsets;
@@ -308,10 +308,15 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
       return MemoryRecords.EMPTY;
     }
     RecordBatchBuilder batch =
-        new RecordBatchBuilder(valueBytes > 0 ? Compression.LZ4 : Compression.NONE, Compression.DEFAULT_LEVEL, 1 << 20).baseOffset(from).partitionLeaderEpoch(3);
+        new RecordBatchBuilder(
+                valueBytes > 0 ? Compression.LZ4 : Compression.NONE,
+                Compression.DEFAULT_LEVEL,
+                1 << 20)
+            .baseOffset(from)
+            .partitionLeaderEpoch(3);
     for (long offset = from; offset < Math.min(end, from + MOST_RECORDS); offset++) {
       byte[] value = (partition + ":" + offset).getBytes(StandardCharsets.UTF_8);
- batch.append(offset, null, Arrays.copyOf(value, Math.max(value.length, valueBytes)));
+      batch.append(offset, null, Arrays.copyOf(value, Math.max(value.length, valueBytes)));
     }
     return batch.build();
   }

@@ -1,5 +1,7 @@
 package io.millrace.protocol.record;
 
+import io.millrace.api.Internal;
+
 /**
  * Decompresses successive batches into one reused buffer, so callers must copy any data that they
  * keep. Not thread-safe.

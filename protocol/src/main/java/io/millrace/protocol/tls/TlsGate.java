@@ -43,11 +43,12 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
   private boolean decided;
   private boolean handshakeBegun;
 
-  TlsGate(TlsPort port, Channel channel, TlsPort.Outcome outcome, TlsPort.@Nullable Silence silence) {
+  TlsGate(
+      TlsPort port, Channel channel, TlsPort.Outcome outcome, TlsPort.@Nullable Silence silence) {
     this.port = port;
     this.channel = channel;
     this.outcome = outcome;
- this.silence = silence;
+    this.silence = silence;
   }
 
   @Override
@@ -153,8 +154,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
         in.skipBytes(in.readableBytes());
       } else if (WrongProtocol.isTls(in)) {
         if (beginHandshake()) {
- ctx.pipeline().replace(this, null, new ServerName());
-}
+          ctx.pipeline().replace(this, null, new ServerName());
+        }
       } else if (self != null && in.getByte(in.readerIndex()) == SelfPass.FIRST_BYTE) {
         checkPass(self, in);
       } else if (port.acceptsPlain()) {
@@ -169,7 +170,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     private void checkPass(SelfPass self, ByteBuf in) {
       if (in.readableBytes() < SelfPass.LENGTH) {
- beginHandshake();
+        beginHandshake();
         return;
       }
       if (self.matches(in)) {

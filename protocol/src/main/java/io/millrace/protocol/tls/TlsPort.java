@@ -1,10 +1,10 @@
 package io.millrace.protocol.tls;
 
-import java.time.Duration;
 import io.millrace.api.Internal;
 import io.netty.channel.Channel;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

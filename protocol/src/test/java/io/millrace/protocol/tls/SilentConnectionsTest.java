@@ -1,27 +1,30 @@
 package io.millrace.protocol.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.concurrent.Clock;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.jspecify.annotations.Nullable;
 
 /** Connections that send nothing at first, in simulated time. */
 class SilentConnectionsTest {
-  private final PendingHandshakes pending = new PendingHandshakes(1, Duration.ofSeconds(10), Clock.system());
-  private final TlsPort port = new TlsPort(null, null, new SelfPass(1), true, pending, Runnable::run, Runnable::run);
+  private final PendingHandshakes pending =
+      new PendingHandshakes(1, Duration.ofSeconds(10), Clock.system());
+  private final TlsPort port =
+      new TlsPort(null, null, new SelfPass(1), true, pending, Runnable::run, Runnable::run);
   private final List<String> outcomes = new ArrayList<>();
 
   @Test
-  void plainConnections_haveNeitherTheDeadlineNorTheLimitOfHandshakes() throws Exception {
+  void plainConnections_haveNeitherTheDeadlineNorTheLimitOfHandshakes() {
     for (EmbeddedChannel channel : List.of(connect(false), connect(false))) {
       pass(channel, 599);
       send(channel, 0);
@@ -35,7 +38,7 @@ class SilentConnectionsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void silentConnection_isClosedAsIdle_withoutAFailedLogin(boolean countsAsPending) throws Exception {
+  void silentConnection_isClosedAsIdle_withoutAFailedLogin(boolean countsAsPending) {
     EmbeddedChannel channel = connect(countsAsPending);
     pass(channel, 599);
     assertThat(pending.size()).isEqualTo(countsAsPending ? 1 : 0);
@@ -49,7 +52,7 @@ class SilentConnectionsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0x16, SelfPass.FIRST_BYTE})
-  void deadlineOfAHandshake_startsAtItsFirstByte(int firstByte) throws Exception {
+  void deadlineOfAHandshake_startsAtItsFirstByte(int firstByte) {
     EmbeddedChannel channel = connect(false);
     pass(channel, 40);
     send(channel, firstByte);
@@ -62,11 +65,11 @@ class SilentConnectionsTest {
     assertThat(outcomes).containsExactly("no handshake within 10000 ms");
   }
 
-  private EmbeddedChannel connect(boolean countsAsPending) throws Exception {
-    EmbeddedChannel channel = new EmbeddedChannel(false, false);
+  private EmbeddedChannel connect(boolean countsAsPending) {
+    EmbeddedChannel channel = new EmbeddedChannel();
     port.accept(channel, new Noted(), new TlsPort.Silence(Duration.ofMinutes(10), countsAsPending));
     channel.freezeTime();
-    channel.register();
+    channel.pipeline().fireChannelActive();
     return channel;
   }
 
@@ -81,15 +84,23 @@ class SilentConnectionsTest {
 
   private final class Noted implements TlsPort.Outcome {
     @Override
-    public void plain() { outcomes.add("plain"); }
+    public void plain() {
+      outcomes.add("plain");
+    }
 
     @Override
-    public void client(@Nullable X509Certificate certificate) { outcomes.add("client"); }
+    public void client(@Nullable X509Certificate certificate) {
+      outcomes.add("client");
+    }
 
     @Override
-    public void node(int id) { outcomes.add("node"); }
+    public void node(int id) {
+      outcomes.add("node");
+    }
 
     @Override
-    public void refused(String reason) { outcomes.add(reason); }
+    public void refused(String reason) {
+      outcomes.add(reason);
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server.network;
 
-import java.time.Duration;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.acl.Principal;
@@ -15,6 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import javax.security.auth.x500.X500Principal;
@@ -86,7 +86,10 @@ public final class ListenerSecurity {
     if (port == null) {
       arrival.plain();
     } else {
-      port.accept(channel, arrival, new TlsPort.Silence(silenceLimit, protocol() != SecurityProtocol.PLAINTEXT));
+      port.accept(
+          channel,
+          arrival,
+          new TlsPort.Silence(silenceLimit, protocol() != SecurityProtocol.PLAINTEXT));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.server.network;
 
-import java.time.Duration;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.Clock;
@@ -31,6 +30,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -122,7 +122,11 @@ final class QueuePeekCommand implements Callable<Integer> {
       List<PeekedMessage> page =
           cluster.await(
               admin.peekQueue(
-                  partition, queue.group(), next, Math.min(PAGE_MESSAGES, limit - shown), PAGE_BYTES));
+                  partition,
+                  queue.group(),
+                  next,
+                  Math.min(PAGE_MESSAGES, limit - shown),
+                  PAGE_BYTES));
       if (page.isEmpty()) {
         break;
       }

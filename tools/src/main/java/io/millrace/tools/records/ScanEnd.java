@@ -1,15 +1,15 @@
 package io.millrace.tools.records;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +68,8 @@ final class ScanEnd {
     }
     if (finished.add(partition)) {
       consumer.pause(List.of(partition));
-      consumer.seek(partition, record.offset()); // frees the prefetched records, which a pause keeps
+      consumer.seek(
+          partition, record.offset()); // frees the prefetched records, which a pause keeps
     }
     return false;
   }

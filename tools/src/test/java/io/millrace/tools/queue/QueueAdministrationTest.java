@@ -1,6 +1,5 @@
 package io.millrace.tools.queue;
 
-import io.millrace.client.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Outcome;

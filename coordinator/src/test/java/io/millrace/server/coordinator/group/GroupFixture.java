@@ -145,7 +145,8 @@ final class GroupFixture {
         connection,
         0,
         Permissions.all(),
-        reconnects, toleratesShortIntervals);
+        reconnects,
+        toleratesShortIntervals);
   }
 
   /** A client closes its connection. */

@@ -138,7 +138,9 @@ class GroupSimulationTest {
   }
 
   private static void everyPartitionGetsAnOwner(SimulatedWorld world) {
- assertThat(world.clients).filteredOn(SimulatedShareClient.class::isInstance).allMatch(SimulatedClient::isValid);
+    assertThat(world.clients)
+        .filteredOn(SimulatedShareClient.class::isInstance)
+        .allMatch(SimulatedClient::isValid);
     for (String group :
         List.of(
             SimulatedWorld.CLASSIC_GROUP,

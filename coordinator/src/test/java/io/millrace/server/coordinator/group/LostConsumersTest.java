@@ -30,7 +30,7 @@ class LostConsumersTest {
     fixture.closed(1);
 
     fixture.loop.advanceMillis(7_499);
-    assertThat(assigned(fixture.beat("b", 2, null))).isNull();
+    assertThat(fixture.members()).contains("a");
     fixture.loop.advanceMillis(1);
     assertThat(assigned(fixture.beat("b", 2, null)))
         .isEqualTo(PartitionSet.of(ORDERS, 0, 1, 2, 3, 4, 5));

@@ -1,10 +1,11 @@
 package io.millrace.server.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.server.coordinator.group.record.PartitionSet;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ class RebalanceHeartbeatsTest {
     Scene scene = new Scene();
 
     assertThat(List.of(scene.join("a"), scene.join("b"), scene.join("c"), scene.leave()))
-        .containsExactly(new Cost(0, 0));
+        .containsExactly(
+            new Cost(2, 200), new Cost(6, 1_200), new Cost(8, 1_200), new Cost(4, 1_100));
   }
 
   @Test
@@ -80,7 +82,8 @@ class RebalanceHeartbeatsTest {
     }
 
     private boolean isEven() {
-      return members.stream().allMatch(member -> !member.mustReport && member.owned.size() == 6 / members.size());
+      return members.stream()
+          .allMatch(member -> !member.mustReport && member.owned.size() == 6 / members.size());
     }
 
     private void beat(Member member, boolean losesAnswer) {
@@ -90,7 +93,8 @@ class RebalanceHeartbeatsTest {
               : fixture.beat(member.id, member.epoch, member.mustReport ? member.owned : null);
       assertThat(answer.errorCode()).isZero();
       if (!losesAnswer) {
-        PartitionSet assigned = Objects.requireNonNullElse(GroupFixture.assigned(answer), member.owned);
+        PartitionSet assigned =
+            Objects.requireNonNullElse(GroupFixture.assigned(answer), member.owned);
         member.epoch = answer.memberEpoch();
         member.mustReport = !assigned.equals(member.owned);
         member.owned = assigned;

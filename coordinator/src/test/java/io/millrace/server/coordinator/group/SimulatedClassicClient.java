@@ -198,7 +198,7 @@ final class SimulatedClassicClient extends SimulatedClient {
     } else if (error == ErrorCode.MEMBER_ID_REQUIRED) {
       memberId = answer.memberId();
     } else if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.FENCED_INSTANCE_ID) {
- expelled(answer.errorCode());
+      expelled(answer.errorCode());
     }
   }
 
@@ -262,7 +262,8 @@ final class SimulatedClassicClient extends SimulatedClient {
         phase = cooperative && gaveUp ? Phase.OUT : Phase.STABLE;
       }
       case REBALANCE_IN_PROGRESS -> phase = Phase.OUT;
-      case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_INSTANCE_ID -> expelled(answer.errorCode());
+      case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_INSTANCE_ID ->
+          expelled(answer.errorCode());
       default -> {}
     }
   }
@@ -273,9 +274,11 @@ final class SimulatedClassicClient extends SimulatedClient {
     int asEpoch = epoch;
     HeartbeatRequest request = new HeartbeatRequest(group, epoch, memberId, instanceId);
     GroupClient client = client(version, MEMBERSHIP);
-    world.heartbeat(this, () -> {
- releaseHeldHeartbeat();
- lastHeartbeat = request;
+    world.heartbeat(
+        this,
+        () -> {
+          releaseHeldHeartbeat();
+          lastHeartbeat = request;
           return world.groups.heartbeat(client, request);
         },
         answer -> {
@@ -283,7 +286,8 @@ final class SimulatedClassicClient extends SimulatedClient {
           if (epoch == asEpoch && phase == Phase.STABLE) {
             switch (ErrorCode.forCode(answer.errorCode())) {
               case REBALANCE_IN_PROGRESS -> phase = Phase.OUT;
-              case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_INSTANCE_ID -> expelled(answer.errorCode());
+              case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, FENCED_INSTANCE_ID ->
+                  expelled(answer.errorCode());
               case COORDINATOR_LOAD_IN_PROGRESS -> nextHeartbeat = world.now() + 100;
               default -> {}
             }
@@ -300,12 +304,16 @@ final class SimulatedClassicClient extends SimulatedClient {
         MEMBERSHIP,
         () -> {
           releaseHeldHeartbeat();
- return request.get(); }, onAnswer, onTimeout);
+          return request.get();
+        },
+        onAnswer,
+        onTimeout);
   }
 
   private void releaseHeldHeartbeat() {
     if (lastHeartbeat != null) {
-      world.groups.releaseHeartbeat(lastHeartbeat, heartbeatsBeside ? HeartbeatRelease.ASK_AGAIN : HeartbeatRelease.FOR_NOW);
+      world.groups.releaseHeartbeat(
+          lastHeartbeat, heartbeatsBeside ? HeartbeatRelease.ASK_AGAIN : HeartbeatRelease.FOR_NOW);
       lastHeartbeat = null;
     }
   }

@@ -74,7 +74,7 @@ abstract class SimulatedClient {
     this.world = world;
     this.name = name;
     this.group = group;
- this.sendsOnlyChanges = world.random.nextBoolean();
+    this.sendsOnlyChanges = world.random.nextBoolean();
     this.instanceId = isStatic ? name : null;
     this.acknowledged = new HashMap<>();
     this.connections = new long[] {++world.connections, ++world.connections};
@@ -152,7 +152,10 @@ abstract class SimulatedClient {
   }
 
   void expelled(short error) {
-    world.expulsions.add(this + " got " + ErrorCode.forCode(error) + " at " + world.now());
+    if (epoch
+        > 0) { // a new coordinator does not know the id of a client whose first join is pending
+      world.expulsions.add(this + " got " + ErrorCode.forCode(error) + " at " + world.now());
+    }
     forget();
   }
 

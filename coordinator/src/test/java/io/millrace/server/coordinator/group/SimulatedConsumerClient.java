@@ -65,10 +65,10 @@ final class SimulatedConsumerClient extends SimulatedClient {
   void tickMembership() {
     if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
       if (!sendsOnlyChanges || !told.equals(owned)) {
- mustTellAll = true;
- nextHeartbeat = 0;
-}
-own(told);
+        mustTellAll = true;
+        nextHeartbeat = 0;
+      }
+      own(told);
       told = null;
     }
     if (world.now() >= nextHeartbeat) {
@@ -87,22 +87,21 @@ own(told);
             .memberEpoch(epoch);
     if (epoch == 0 || mustTellAll || (!sendsOnlyChanges && world.random.nextInt(10) == 0)) {
       if (epoch == 0 || !sendsOnlyChanges) {
- request.rebalanceTimeoutMs(8_000).subscribedTopicNames(List.of(SimulatedWorld.TOPIC_NAME));
-}
- request
-          .topicPartitions(
-              GroupFixture.wire(
-                  PartitionSet.of(SimulatedWorld.TOPIC, owned.toArray(Integer[]::new))));
+        request.rebalanceTimeoutMs(8_000).subscribedTopicNames(List.of(SimulatedWorld.TOPIC_NAME));
+      }
+      request.topicPartitions(
+          GroupFixture.wire(PartitionSet.of(SimulatedWorld.TOPIC, owned.toArray(Integer[]::new))));
       mustTellAll = false;
     }
     ConsumerGroupHeartbeatRequest sent = request.build();
     GroupClient client = client(1, MEMBERSHIP);
-    world.heartbeat(this,
+    world.heartbeat(
+        this,
         () -> world.groups.consumerGroupHeartbeat(client, sent),
         answer -> onAnswer(sent, answer),
         () -> {
           busy = false;
- mustTellAll |= !sendsOnlyChanges || sent.topicPartitions() != null;
+          mustTellAll |= !sendsOnlyChanges || sent.topicPartitions() != null;
         });
   }
 
@@ -119,7 +118,8 @@ own(told);
           told = assigned.of(SimulatedWorld.TOPIC);
         }
       }
-      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND -> expelled(answer.errorCode());
+      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND ->
+          expelled(answer.errorCode());
       default -> mustTellAll = true;
     }
   }

@@ -37,7 +37,12 @@ final class SimulatedShareClient extends SimulatedClient {
   void leave() {
     var request = new ShareGroupHeartbeatRequest(group, memberId, GroupFixture.LEAVE, null, null);
     GroupClient client = client(1, MEMBERSHIP);
-    world.call(this, MEMBERSHIP, () -> world.groups.shareGroupHeartbeat(client, request), answer -> {}, () -> {});
+    world.call(
+        this,
+        MEMBERSHIP,
+        () -> world.groups.shareGroupHeartbeat(client, request),
+        answer -> {},
+        () -> {});
     forget();
   }
 
@@ -48,9 +53,15 @@ final class SimulatedShareClient extends SimulatedClient {
     }
     busy = true;
     nextHeartbeat = world.now() + 1_000;
-    var sent = new ShareGroupHeartbeatRequest(group, memberId, epoch, null, epoch == 0 ? List.of(SimulatedWorld.TOPIC_NAME) : null);
+    var sent =
+        new ShareGroupHeartbeatRequest(
+            group, memberId, epoch, null, epoch == 0 ? List.of(SimulatedWorld.TOPIC_NAME) : null);
     GroupClient client = client(1, MEMBERSHIP);
-    world.heartbeat(this, () -> world.groups.shareGroupHeartbeat(client, sent), answer -> onAnswer(sent, answer), () -> busy = false);
+    world.heartbeat(
+        this,
+        () -> world.groups.shareGroupHeartbeat(client, sent),
+        answer -> onAnswer(sent, answer),
+        () -> busy = false);
   }
 
   private void onAnswer(ShareGroupHeartbeatRequest sent, ShareGroupHeartbeatResponse answer) {
@@ -63,7 +74,10 @@ final class SimulatedShareClient extends SimulatedClient {
         epoch = answer.memberEpoch();
         var assignment = answer.assignment();
         if (assignment != null) {
-          assigned = assignment.topicPartitions().stream().flatMap(topic -> topic.partitions().stream()).toList();
+          assigned =
+              assignment.topicPartitions().stream()
+                  .flatMap(topic -> topic.partitions().stream())
+                  .toList();
         }
       }
       case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> expelled(answer.errorCode());

@@ -114,10 +114,10 @@ final class SimulatedStreamsClient extends SimulatedClient {
   void tickMembership() {
     if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
       if (!sendsOnlyChanges || !told.equals(owned) || !toldStandby.equals(standby)) {
- mustTellAll = true;
- nextHeartbeat = 0;
-}
-own(told);
+        mustTellAll = true;
+        nextHeartbeat = 0;
+      }
+      own(told);
       standby = toldStandby;
       told = null;
     }
@@ -144,12 +144,13 @@ own(told);
     }
     StreamsGroupHeartbeatRequest sent = request.build();
     GroupClient client = client(1, MEMBERSHIP);
-    world.heartbeat(this,
+    world.heartbeat(
+        this,
         () -> world.groups.streamsGroupHeartbeat(client, sent),
         answer -> onAnswer(sent, answer.response()),
         () -> {
           busy = false;
- mustTellAll |= !sendsOnlyChanges || sent.activeTasks() != null;
+          mustTellAll |= !sendsOnlyChanges || sent.activeTasks() != null;
         });
   }
 
@@ -176,7 +177,8 @@ own(told);
           toldStandby = partitions(answer.standbyTasks());
         }
       }
-      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID -> expelled(answer.errorCode());
+      case FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNKNOWN_MEMBER_ID ->
+          expelled(answer.errorCode());
       default -> mustTellAll = true;
     }
   }

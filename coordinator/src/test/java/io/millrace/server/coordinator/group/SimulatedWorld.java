@@ -45,7 +45,6 @@ final class SimulatedWorld {
   /** More losses in a row would outlast the rebalance timeout. */
   private static final int MOST_LOST_ANSWERS = 3;
 
-
   final SplittableRandom random;
   final ManualLoop loop = new ManualLoop();
   final List<SimulatedClient> clients = new ArrayList<>();
@@ -115,8 +114,11 @@ final class SimulatedWorld {
             SESSION,
             "streams.heartbeatIntervalMs",
             1_000,
-            "share.sessionTimeoutMs", SESSION, "share.heartbeatIntervalMs", 1_000,
-"streams.standbyReplicas",
+            "share.sessionTimeoutMs",
+            SESSION,
+            "share.heartbeatIntervalMs",
+            1_000,
+            "streams.standbyReplicas",
             1,
             "streams.initialRebalanceDelayMs",
             random.nextBoolean() ? 0 : 1_000));
@@ -144,7 +146,7 @@ final class SimulatedWorld {
     }
     for (int i = 0; i < 3; i++) {
       clients.add(new SimulatedClassicClient(this, "mixed-" + i, MIXED_GROUP, i < statics));
- clients.add(new SimulatedShareClient(this, "share-" + i));
+      clients.add(new SimulatedShareClient(this, "share-" + i));
     }
   }
 
@@ -296,7 +298,9 @@ final class SimulatedWorld {
     }
   }
 
-  /** Members restart and the coordinator moves, while half of the answers to heartbeats are lost. */
+  /**
+   * Members restart and the coordinator moves, while half of the answers to heartbeats are lost.
+   */
   void loseHeartbeatAnswers(long millis, Runnable check) {
     losesHeartbeatAnswers = true;
     long end = now() + millis;
@@ -316,7 +320,10 @@ final class SimulatedWorld {
 
   /** Sends a heartbeat. A client that gets no answer may keep its connection or replace it. */
   <T> void heartbeat(
-      SimulatedClient client, Supplier<CompletableFuture<T>> request, Consumer<T> onAnswer, Runnable onTimeout) {
+      SimulatedClient client,
+      Supplier<CompletableFuture<T>> request,
+      Consumer<T> onAnswer,
+      Runnable onTimeout) {
     Runnable giveUp =
         () -> {
           if (random.nextBoolean()) {
@@ -329,7 +336,9 @@ final class SimulatedWorld {
         SimulatedClient.MEMBERSHIP,
         request,
         answer -> {
-          if (losesHeartbeatAnswers && client.lostAnswers < MOST_LOST_ANSWERS && random.nextBoolean()) {
+          if (losesHeartbeatAnswers
+              && client.lostAnswers < MOST_LOST_ANSWERS
+              && random.nextBoolean()) {
             client.lostAnswers++;
             later(HEARTBEAT_TIMEOUT, giveUp);
           } else {

@@ -375,7 +375,7 @@ class StreamsGroupTest {
 
     assertThat(answer.errorCode()).isZero();
     assertThat(answer.memberEpoch()).isEqualTo(epoch);
-    assertThat(answer.activeTasks()).isNull();
+    assertThat(active(answer)).isEqualTo(ALL);
     assertThat(fixture.state()).isEqualTo("Stable");
   }
 

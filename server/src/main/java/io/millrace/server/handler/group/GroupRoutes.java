@@ -139,7 +139,8 @@ public final class GroupRoutes {
         connection,
         context.peer().software().heartbeatPatienceMs(),
         context.permissions(),
-        context.peer().software().reconnectsForHeartbeats(), context.peer().software().toleratesShortHeartbeatIntervals());
+        context.peer().software().reconnectsForHeartbeats(),
+        context.peer().software().toleratesShortHeartbeatIntervals());
   }
 
   /**

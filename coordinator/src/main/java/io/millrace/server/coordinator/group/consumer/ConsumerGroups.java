@@ -178,7 +178,11 @@ public final class ConsumerGroups {
   }
 
   private void advanceGroupFor(
-      CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String memberId, CurrentValue before, boolean changed) {
+      CoordinatorTurn<GroupRecord> turn,
+      ConsumerGroup group,
+      String memberId,
+      CurrentValue before,
+      boolean changed) {
     advanceGroup(turn, group, changed);
     if (changed) {
       group.changes().explain(Rebalance.ofMember(turn.wallMillis(), memberId, before.epoch() == 0));

@@ -1,14 +1,14 @@
 package io.millrace.server.coordinator.group.membership;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.record.MemberState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;

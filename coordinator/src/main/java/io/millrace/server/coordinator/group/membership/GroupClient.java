@@ -15,7 +15,8 @@ import io.millrace.server.acl.Permissions;
  * @param patienceMs how long a heartbeat of this client may be held; 0 for not at all
  * @param permissions decide which topics its regular expression matches
  * @param reconnects whether it replaces a closed connection while its application is busy
- * @param toleratesShortIntervals whether the client may get a shorter heartbeat interval than the configured one
+ * @param toleratesShortIntervals whether the client may get a shorter heartbeat interval than the
+ *     configured one
  */
 public record GroupClient(
     short version,
@@ -25,7 +26,8 @@ public record GroupClient(
     long connection,
     int patienceMs,
     Permissions permissions,
-    @Internal boolean reconnects, @Internal boolean toleratesShortIntervals) {
+    @Internal boolean reconnects,
+    @Internal boolean toleratesShortIntervals) {
   public static final long UNKNOWN = 0;
 
   @Internal
@@ -40,7 +42,16 @@ public record GroupClient(
       long connection,
       int patienceMs,
       Permissions permissions) {
-    this(version, clientId, host, partitionsLostError, connection, patienceMs, permissions, true, true);
+    this(
+        version,
+        clientId,
+        host,
+        partitionsLostError,
+        connection,
+        patienceMs,
+        permissions,
+        true,
+        true);
   }
 
   /** A client that sees all topics. */

@@ -137,12 +137,14 @@ public final class ShareGroups {
 
     ShareSettings settings = settings(turn, group);
     int intervalMs =
-        client.toleratesShortIntervals() ? HeartbeatInterval.next(
-            assigned.isEmpty(),
-            group.changes(),
-            group.size(),
-            turn.nowMillis(),
-            settings.heartbeatIntervalMs()) : settings.heartbeatIntervalMs();
+        client.toleratesShortIntervals()
+            ? HeartbeatInterval.next(
+                assigned.isEmpty(),
+                group.changes(),
+                group.size(),
+                turn.nowMillis(),
+                settings.heartbeatIntervalMs())
+            : settings.heartbeatIntervalMs();
     startSession(turn, group, memberId, settings);
     presence.heartbeat(
         turn,

@@ -142,7 +142,9 @@ public final class StreamsGroups {
       assign(turn, group, settings);
     }
     StreamsCurrentValue after =
-        group.hasMissedEpoch(memberId, request.memberEpoch()) ? before : step(turn, group, memberId, before, StreamsResponses.reported(request));
+        group.hasMissedEpoch(memberId, request.memberEpoch())
+            ? before
+            : step(turn, group, memberId, before, StreamsResponses.reported(request));
     startSession(turn, group, memberId);
     return respond(turn, group, client, request, before, after, delayMs);
   }
@@ -171,16 +173,16 @@ public final class StreamsGroups {
     TopologyPlan plan = memory.plan();
     boolean assigning = group.assignmentEpoch() < group.epoch();
     int usualMs = settings(turn, group).heartbeatIntervalMs();
-int intervalMs =
+    int intervalMs =
         HeartbeatInterval.next(
             assigning || !memory.isReady() || after.state() == MemberState.UNRELEASED,
             group.changes(),
             group.size(),
             turn.nowMillis(),
             usualMs);
- if (!client.toleratesShortIntervals()) {
- intervalMs = usualMs;
- } else if (assigning) {
+    if (!client.toleratesShortIntervals()) {
+      intervalMs = usualMs;
+    } else if (assigning) {
       intervalMs = Math.min(intervalMs, Math.max(delayMs, 1));
     }
     presence.heartbeat(turn, client, sender(turn, group, request.memberId()), intervalMs);
@@ -208,11 +210,18 @@ int intervalMs =
           Status.SHUTDOWN_APPLICATION.with(
               "Member " + memory.shutdownRequester() + " asked all others to stop."));
     }
-    boolean isNews = group.noteReport(request.memberId(), StreamsResponses.reported(request), before.assigned(), after.assigned());
-    boolean mayLackTasks = isNews || request.memberEpoch() == 0 || request.memberEpoch() != before.epoch();
+    boolean isNews =
+        group.noteReport(
+            request.memberId(),
+            StreamsResponses.reported(request),
+            before.assigned(),
+            after.assigned());
+    boolean mayLackTasks =
+        isNews || request.memberEpoch() == 0 || request.memberEpoch() != before.epoch();
     return new StreamsHeartbeat(
-        StreamsResponses.heartbeat(group, client.version(), request, after, mayLackTasks, intervalMs, status),
-plan == null ? List.<TopicInfo>of() : plan.missing());
+        StreamsResponses.heartbeat(
+            group, client.version(), request, after, mayLackTasks, intervalMs, status),
+        plan == null ? List.<TopicInfo>of() : plan.missing());
   }
 
   /**

@@ -94,7 +94,8 @@ final class StreamsResponses {
       StreamsGroup group,
       short version,
       StreamsGroupHeartbeatRequest request,
-      StreamsCurrentValue after, boolean mayLackTasks,
+      StreamsCurrentValue after,
+      boolean mayLackTasks,
       int intervalMs,
       List<StreamsGroupHeartbeatResponse.Status> status) {
     StreamsGroupHeartbeatResponse.Builder response =
@@ -109,7 +110,7 @@ final class StreamsResponses {
                 version >= FIRST_WITH_DESCRIPTION && group.memory().wantsDescription())
             .endpointInformationEpoch(group.memory().endpointEpoch());
     if (mayLackTasks) {
-response
+      response
           .activeTasks(ids(after.active().keySet(), TaskIds::new))
           .standbyTasks(ids(after.standby(), TaskIds::new))
           .warmupTasks(List.of());
