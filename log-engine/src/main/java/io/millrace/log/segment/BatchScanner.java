@@ -20,7 +20,7 @@ public final class BatchScanner {
 
   private final LogFile file;
   private final long limit;
-  private final ByteBuffer window = ByteBuffer.allocate(READ_AHEAD).limit(0);
+  private final ByteBuffer window;
   private long windowPosition;
   private long position;
   private int size;
@@ -34,6 +34,8 @@ public final class BatchScanner {
     this.file = file;
     this.position = position;
     this.limit = limit;
+    this.window =
+        ByteBuffer.allocate((int) Math.max(0, Math.min(READ_AHEAD, limit - position))).limit(0);
   }
 
   /** Moves to the next batch; false at the limit and where the bytes are not a batch. */
