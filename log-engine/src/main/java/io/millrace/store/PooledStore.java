@@ -43,16 +43,27 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
   private final WriteGuard guard;
   private final Executor reads;
   private final Executor uploads;
-  private final Executor smallCalls =
-      new IdleThreadExecutor("store-calls", SMALL_CALL_THREADS, MAX_WAITING_CALLS);
+  private final Executor smallCalls;
   private final Map<Operation, Counts> counts = new EnumMap<>(Operation.class);
   private volatile boolean closed;
 
   public PooledStore(Bucket bucket, WriteGuard guard, int readThreads, int uploadThreads) {
+    this(
+        bucket,
+        guard,
+        new IdleThreadExecutor("store-read", readThreads, MAX_WAITING_CALLS),
+        new IdleThreadExecutor("store-upload", uploadThreads, MAX_WAITING_CALLS),
+        new IdleThreadExecutor("store-calls", SMALL_CALL_THREADS, MAX_WAITING_CALLS));
+  }
+
+  /** The simulation passes executors without threads. */
+  PooledStore(
+      Bucket bucket, WriteGuard guard, Executor reads, Executor uploads, Executor smallCalls) {
     this.bucket = bucket;
     this.guard = guard;
-    this.reads = new IdleThreadExecutor("store-read", readThreads, MAX_WAITING_CALLS);
-    this.uploads = new IdleThreadExecutor("store-upload", uploadThreads, MAX_WAITING_CALLS);
+    this.reads = reads;
+    this.uploads = uploads;
+    this.smallCalls = smallCalls;
     for (Operation operation : Operation.values()) {
       counts.put(operation, new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
     }
