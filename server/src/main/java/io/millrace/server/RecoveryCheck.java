@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.DirectoryStatus;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
@@ -71,6 +72,9 @@ final class RecoveryCheck implements NodeService {
   private ReportLogs report(Map<TopicPartitionId, EpochEnd> aside) {
     BrokerImage self = quorum.image().cluster().broker(context.nodeId());
     boolean isFirstStart = self == null || quorum.metadata().isFromBeforeRecovery(self.epoch());
+    if (isFirstStart) {
+      requireSpace(logs);
+    }
     return new LogInventory(logs, aside, isFirstStart)
         .report(
             context.nodeId(),
@@ -78,6 +82,19 @@ final class RecoveryCheck implements NodeService {
             !directories.anyMissing() && logs.offlineDirectories().isEmpty(),
             quorum.evidence().hadDiverged(),
             TopicAutoCreator.templates(context.config(), context.clock()));
+  }
+
+  /** A full directory would open later, with logs that have missed the comparison. */
+  private static void requireSpace(LogManager logs) {
+    for (DirectoryStatus directory : logs.directories()) {
+      if (directory.full()) {
+        throw new NodeStartException(
+            "log directory "
+                + directory.path()
+                + " is full, so the recovery of the quorum cannot compare its logs. Free some"
+                + " space, and start the node again.");
+      }
+    }
   }
 
   static void setAside(

@@ -21,6 +21,7 @@ import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
+import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.ParallelWork;
 import io.millrace.protocol.Uuid;
 import java.io.Closeable;
@@ -75,6 +76,10 @@ public final class DirectoryLogManager implements LogManager {
   private final List<BiConsumer<String, String>> offlineListeners = new CopyOnWriteArrayList<>();
 
   private final boolean anyMissing;
+
+  /** Whether an undelete may need a log that was in a missing directory. */
+  private boolean lacksDeletedLog;
+
   private boolean knowsReplicas;
   private boolean closed;
 
@@ -134,15 +139,19 @@ public final class DirectoryLogManager implements LogManager {
       directories.forEach(directory -> locked.add(manager.lock(directory)));
       recoverAtOnce(locked);
       locked.forEach(manager::serve);
-      if (manager.directories.isEmpty()) {
-        throw new LogStorageException("no log directory could be opened: " + manager.failedAtStart);
+      if (manager.onlineDirectories().isEmpty()) {
+        throw new LogStorageException(
+            "no log directory could be opened: " + manager.unreadDirectories());
       }
     } catch (LogStorageException e) {
       locked.forEach(opening -> release(opening.served.hold()));
       throw e;
     }
     manager.forgetMovedLogs();
-    manager.directories.forEach(served -> served.runtime().start());
+    manager.directories.stream()
+        .map(Served::runtime)
+        .filter(DirectoryRuntime::isOnline)
+        .forEach(DirectoryRuntime::start);
     return manager;
   }
 
@@ -198,11 +207,38 @@ public final class DirectoryLogManager implements LogManager {
       unopened.putAll(opener.unopened());
       unreadable.addAll(opener.unreadable());
       directories.add(opening.served);
+    } catch (DiskFullException e) {
+      awaitSpace(opening.served, e);
     } catch (IOException e) {
       LOG.error("cannot open log directory path={}", runtime.root(), e);
       failedAtStart.put(runtime.root(), String.valueOf(e.getMessage()));
       release(opening.served.hold());
     }
+  }
+
+  /** Keeps the lock, so that {@link #reopen} can open the directory without a restart. */
+  private void awaitSpace(Served halfOpen, DiskFullException cause) {
+    LOG.error(
+        "log directory is full and out of service until there is space path={} because={}",
+        halfOpen.runtime().root(),
+        cause.getMessage());
+    halfOpen.runtime().closeLater();
+    DirectoryRuntime empty =
+        new DirectoryRuntime(
+            halfOpen.directory(), config, clock, cleanerBudget, this::directoryFailed);
+    empty.markFullAtStart(cause);
+    directories.add(new Served(halfOpen.directory(), empty, halfOpen.hold()));
+  }
+
+  /** The directories that have not been opened since the start, with the reasons. */
+  private Map<String, String> unreadDirectories() {
+    Map<String, String> unread = new HashMap<>(failedAtStart);
+    for (Served served : directories) {
+      if (served.runtime().isUnread()) {
+        unread.put(served.runtime().root(), "its disk is full; free some space");
+      }
+    }
+    return unread;
   }
 
   /**
@@ -302,12 +338,12 @@ public final class DirectoryLogManager implements LogManager {
         return reopenSetAside(served.runtime(), aside, id, config);
       }
     }
-    if (!isNew && !failedAtStart.isEmpty()) {
+    if (!isNew && !unreadDirectories().isEmpty()) {
       throw new LogStorageException(
           "log "
               + id
               + " was not found; it may be in the offline directories "
-              + failedAtStart.keySet());
+              + unreadDirectories().keySet());
     }
     if (!isNew && unreadable.contains(id.directoryName())) {
       throw needsRepair(id);
@@ -417,7 +453,10 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized boolean hasAllLogs() {
-    return knowsReplicas && !unopened.containsValue(LOST) && failedAtStart.isEmpty();
+    return knowsReplicas
+        && !unopened.containsValue(LOST)
+        && !lacksDeletedLog
+        && unreadDirectories().isEmpty();
   }
 
   @Override
@@ -513,6 +552,10 @@ public final class DirectoryLogManager implements LogManager {
       setAsideUnopened(id, reason);
     }
     if (reason == Reason.DELETED && log == null && found == null) {
+      lacksDeletedLog |=
+          anyMissing
+              && directories.stream()
+                  .allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null);
       addPlaceholderIfUnnamed(id);
     }
   }
@@ -724,8 +767,9 @@ public final class DirectoryLogManager implements LogManager {
       }
       try {
         opener.open(fresh);
-        for (Refused log : opener.unopened().values()) {
-          if (log.damage() == null) {
+        for (var found : opener.unopened().entrySet()) {
+          Refused log = found.getValue();
+          if (log.damage() == null && !old.isUnread() && !unopened.containsKey(found.getKey())) {
             // It was readable a moment ago, so the disk is failing. Keep the directory offline.
             throw new IOException(log.reason());
           }
@@ -746,6 +790,7 @@ public final class DirectoryLogManager implements LogManager {
       unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));
+      forgetMovedLogs();
     }
     fresh.start();
     old.closeLater();

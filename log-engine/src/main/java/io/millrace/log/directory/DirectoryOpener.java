@@ -334,10 +334,13 @@ final class DirectoryOpener {
     return false;
   }
 
-  private boolean restoreId(DirectoryRuntime runtime, TopicPartitionId id) {
+  private boolean restoreId(DirectoryRuntime runtime, TopicPartitionId id)
+      throws DiskFullException {
     try {
       PartitionMetadata.restore(storage, id);
       return true;
+    } catch (DiskFullException e) {
+      throw e; // nothing is wrong with the log
     } catch (IOException e) {
       cannotRead(runtime, id.directoryName(), e);
       return false;

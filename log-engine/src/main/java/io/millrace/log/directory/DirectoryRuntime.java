@@ -90,6 +90,7 @@ final class DirectoryRuntime implements LogHost {
   private volatile String offlineReason = "";
   private volatile boolean full;
   private volatile boolean cleanerIsQuiet;
+  private volatile boolean isUnread;
 
   DirectoryRuntime(
       LogDirectory directory,
@@ -196,6 +197,19 @@ final class DirectoryRuntime implements LogHost {
 
   boolean isFull() {
     return full;
+  }
+
+  /** Call instead of opening the directory, which then waits for space without any logs. */
+  void markFullAtStart(DiskFullException cause) {
+    isUnread = true;
+    full = true;
+    cleanerIsQuiet = true;
+    offlineReason = "log directory " + root() + " is offline: " + cause.getMessage();
+  }
+
+  /** Whether nothing is known about the logs in this directory. */
+  boolean isUnread() {
+    return isUnread;
   }
 
   /** The catalog that looks up, creates and deletes its logs by name. */

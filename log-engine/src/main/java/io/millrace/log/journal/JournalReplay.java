@@ -150,8 +150,8 @@ final class JournalReplay implements Closeable {
       restored.add(entry.directory());
     } catch (DiskFullException e) {
       LOG.error(
-          "the disk has no space for the records in the journal. Free some space and restart the"
-              + " node, but do not delete the journal. path={}",
+          "the disk has no space for the records in the journal. Free some space, but"
+              + " do not delete the journal. path={}",
           storage.describe());
       throw e; // nothing is wrong with the log
     } catch (IOException e) {

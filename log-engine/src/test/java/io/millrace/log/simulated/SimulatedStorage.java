@@ -75,6 +75,14 @@ public final class SimulatedStorage implements LogStorage {
   private @Nullable String denied;
   private @Nullable String readOnly;
   private long limit = Long.MAX_VALUE;
+  private long foreignBytes;
+
+  /** At least the size of all files, so that a write far below the limit need not add them up. */
+  private long mostUsedBytes;
+
+  /** The size of all files; -1 after a change. */
+  private long knownUsedBytes = -1;
+
   private long forces;
   private long bytesRead;
   private long namesListed;
@@ -157,6 +165,29 @@ public final class SimulatedStorage implements LogStorage {
   }
 
   /**
+   * Files of another program fill a {@linkplain #limitBytes limited} disk up to this free space.
+   */
+  public void fillUpTo(long usableBytes) {
+    foreignBytes = Math.max(0, limit - usedBytes() - usableBytes);
+  }
+
+  /** Removes the files of {@link #fillUpTo}. */
+  public void free() {
+    foreignBytes = 0;
+  }
+
+  public boolean isFilled() {
+    return foreignBytes > 0;
+  }
+
+  private boolean hasRoomFor(int bytes) {
+    if (mostUsedBytes + bytes > limit - foreignBytes) {
+      mostUsedBytes = usedBytes();
+    }
+    return mostUsedBytes + bytes <= limit - foreignBytes;
+  }
+
+  /**
    * The process dies after this many changes; every later one throws {@link Dead}, until {@link
    * #crash} or {@link #kill}. A change is any disk operation other than a read.
    */
@@ -190,6 +221,7 @@ public final class SimulatedStorage implements LogStorage {
   }
 
   private void change() throws IOException {
+    knownUsedBytes = -1;
     count(Access.CHANGE);
     if (changesLeft == 0) {
       died = true;
@@ -199,7 +231,10 @@ public final class SimulatedStorage implements LogStorage {
   }
 
   public long usedBytes() {
-    return sizeOf(root);
+    if (knownUsedBytes < 0) {
+      knownUsedBytes = sizeOf(root);
+    }
+    return knownUsedBytes;
   }
 
   public long bytesRead() {
@@ -263,6 +298,7 @@ public final class SimulatedStorage implements LogStorage {
 
   /** Cuts bytes off the end of a file, on the disk itself. */
   public void cut(String path, long bytes) throws IOException {
+    knownUsedBytes = -1;
     Content content = content(path);
     int left = (int) Math.max(0, content.bytes.length - bytes);
     content.bytes = Arrays.copyOf(content.bytes, left);
@@ -271,6 +307,7 @@ public final class SimulatedStorage implements LogStorage {
   }
 
   private void crash(Directory directory, @Nullable SplittableRandom random) {
+    knownUsedBytes = -1;
     incarnation++;
     locked = false;
     changesLeft = Long.MAX_VALUE;
@@ -284,6 +321,7 @@ public final class SimulatedStorage implements LogStorage {
         crash(inner, random);
       } else {
         crash((Content) node, random);
+        mostUsedBytes += ((Content) node).bytes.length; // a deleted file may have returned
       }
     }
   }
@@ -509,7 +547,7 @@ public final class SimulatedStorage implements LogStorage {
 
   @Override
   public long usableBytes() {
-    return limit == Long.MAX_VALUE ? limit : Math.max(0, limit - sizeOf(root));
+    return limit == Long.MAX_VALUE ? limit : Math.max(0, limit - foreignBytes - usedBytes());
   }
 
   private static long sizeOf(Directory directory) {
@@ -577,7 +615,7 @@ public final class SimulatedStorage implements LogStorage {
       if (writesFail) {
         throw new IOException("write of " + name + "/" + path + " failed: simulated I/O error");
       }
-      if (limit != Long.MAX_VALUE && sizeOf(root) + from.remaining() > limit) {
+      if (!hasRoomFor(from.remaining())) {
         throw new DiskFullException(
             "write of " + name + "/" + path + " failed: No space left on device", null);
       }
@@ -588,7 +626,9 @@ public final class SimulatedStorage implements LogStorage {
 
     private void change(Change change) throws IOException {
       SimulatedStorage.this.change();
+      int before = content.bytes.length;
       content.bytes = apply(content.bytes, change);
+      mostUsedBytes += Math.max(0, content.bytes.length - before);
       content.unforced.add(change);
     }
 
@@ -604,7 +644,11 @@ public final class SimulatedStorage implements LogStorage {
     public void force() throws IOException {
       check();
       checkForce(path);
-      content.durable = content.bytes.clone();
+      if (content.durable.length == content.bytes.length) { // usual for the journal
+        System.arraycopy(content.bytes, 0, content.durable, 0, content.bytes.length);
+      } else {
+        content.durable = content.bytes.clone();
+      }
       content.unforced.clear();
     }
 
