@@ -110,7 +110,7 @@ record NewestLogRule(
   }
 
   private Choice choose(Uuid topicId, PartitionImage old) {
-    Map<Integer, LogEnd> ends = ends(topicId, old.partition());
+    Map<Integer, LogEnd> ends = LogEnd.withInferredEpochs(ends(topicId, old.partition()));
     LogEnd newest = ends.values().stream().max(LogEnd::compareTo).orElse(LogEnd.EMPTY);
     List<Integer> best =
         alike(those(ends.keySet(), id -> newest.equals(ends.get(id))), topicId, old.partition());

@@ -144,7 +144,10 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
     if (end == null) {
       return !report.mayHide(topicId, state.partition());
     }
-    return end.compareTo(orEmpty(chosen)) < 0 || (hasNewDisk() && end.equals(LogEnd.EMPTY));
+    // The chosen end may be this one, with an inferred epoch.
+    boolean isChosen = end.epoch() < 0 && end.offset() > 0 && end.offset() == chosen.offset();
+    return (!isChosen && end.compareTo(orEmpty(chosen)) < 0)
+        || (hasNewDisk() && end.equals(LogEnd.EMPTY));
   }
 
   private PartitionImage withBestCopy(PartitionImage state) {
