@@ -2,8 +2,13 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.producer.ReplayedProducers;
 import io.millrace.log.simulated.Batches;
 import io.millrace.metadata.image.StorageHold;
+import io.millrace.replication.tier.AuditDepth;
+import io.millrace.replication.tier.Manifest;
+import io.millrace.replication.tier.PartitionAudit;
+import io.millrace.replication.tier.RemoteObjects;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.Operation;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +70,56 @@ class TieredUpkeepTest {
 
     cluster.pass(70);
     assertThat(cluster.leader().log().logStartOffset()).isGreaterThanOrEqualTo(8);
+  }
+
+  @Test
+  void localCopies_stayUntilARecoveredQuorumCouldFindTheirManifest() {
+    cluster.store.faults(
+        (operation, key) ->
+            operation == Operation.PUT && key.contains("/committed/") ? Fault.FAIL : Fault.NONE);
+    cluster.produce("a", 5);
+    cluster.pass(30);
+    assertThat(cluster.state().remote().endOffset()).isPositive();
+    assertThat(cluster.leader().log().logStartOffset()).isZero();
+
+    cluster.heal();
+    cluster.pass(60);
+    assertThat(cluster.leader().log().logStartOffset()).isPositive();
+  }
+
+  @Test
+  void leaderAfterARecovery_asksTheStoreAgainAfterAFailure() {
+    cluster.start(2).catchUp();
+    cluster.hold = StorageHold.RECOVERY;
+    cluster.store.faults((operation, key) -> Fault.FAIL);
+    cluster.elect(2);
+    assertThat(cluster.leader().role().isLeader()).isFalse();
+
+    cluster.heal();
+    cluster.pass(5);
+
+    assertThat(cluster.leader().role().isLeader()).isTrue();
+  }
+
+  @Test
+  void logOfAnotherHistory_contradictsTheUploads_althoughItsEpochsAreTheSame() {
+    cluster.configure("local.retention.bytes=-2");
+    cluster.produce("a", 5);
+    cluster.pass(5);
+    var id = cluster.leader().id();
+    var objects = new RemoteObjects(cluster.store, id.topicId(), id.partition());
+    var audit = new PartitionAudit(objects, AuditDepth.LISTING, new ReplayedProducers(0));
+    Manifest uploads = objects.latest().join().orElseThrow();
+    TieredCluster other = new TieredCluster();
+    try {
+      other.configure("local.retention.bytes=-2");
+      other.produce("b", 5);
+
+      assertThat(audit.contradicts(uploads, cluster.leader().log())).isFalse();
+      assertThat(audit.contradicts(uploads, other.leader().log())).isTrue();
+    } finally {
+      other.close();
+    }
   }
 
   @Test

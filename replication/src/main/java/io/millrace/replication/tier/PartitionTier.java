@@ -301,11 +301,21 @@ public final class PartitionTier {
         Objects.requireNonNullElseGet(recoveryWait, CompletableFuture::new);
     recoveryWait = wait;
     log.appendLoop().schedule(() -> wait.complete(null), RECOVERY_WAIT_NANOS);
+    CompletableFuture<Void> attempt = wait.copy();
     objects
         .requireNoCommitAfter(remote.sequence())
-        .thenRunAsync(() -> wait.complete(null), loop)
+        .whenCompleteAsync(
+            (done, failure) -> {
+              if (failure == null) {
+                wait.complete(null);
+              } else {
+                errors.uploadFailed(failure);
+                attempt.completeExceptionally(failure); // the caller asks the store again
+              }
+            },
+            loop)
         .exceptionally(TaskFailures::reportIfBug);
-    return wait;
+    return attempt;
   }
 
   /** Whether the log reaches the end of the uploaded records, and agrees with them. */

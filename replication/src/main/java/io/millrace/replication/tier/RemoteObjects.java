@@ -248,6 +248,21 @@ public final class RemoteObjects {
         : store.put(prefix + COMMITTED + name, ObjectContent.of(new byte[0]));
   }
 
+  /** Like {@link #markCommitted}, but usually needs only a read. */
+  CompletableFuture<Void> ensureMarked(String name) {
+    if (name.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return store
+        .getAll(prefix + COMMITTED + name, 1)
+        .thenAccept(mark -> {})
+        .exceptionallyCompose(
+            failure ->
+                StoreException.isMissing(failure)
+                    ? markCommitted(name)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
   CompletableFuture<List<ListedObject>> list(String after) {
     return store.list(prefix, after);
   }

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Looks for the objects of uploaded segments before their local copies are removed. Days can lie in
  * between, and a repair needs the copy of an object that has vanished.
+ *
+ * <p>The manifest must also be marked as committed, which the leader may not have managed yet. A
+ * recovered quorum finds only such manifests.
  */
 record RemovalCheck(PartitionTier tier) implements LocalTier.StoreCheck {
 
@@ -22,6 +25,11 @@ record RemovalCheck(PartitionTier tier) implements LocalTier.StoreCheck {
             () ->
                 uncached()
                     .manifestOf(tier.remote())
+                    .thenCompose(
+                        manifest ->
+                            tier.objects
+                                .ensureMarked(manifest.name())
+                                .thenApply(marked -> manifest))
                     .thenCompose(manifest -> look(manifest.extents(), reached, to)))
         .handleAsync(
             TaskFailures.reportingBugs(

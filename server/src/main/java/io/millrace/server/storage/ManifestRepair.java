@@ -86,18 +86,18 @@ final class ManifestRepair {
     RemoteLog recorded = recordedOf(replica);
     var objects =
         new RemoteObjects(store.objects(), replica.id().topicId(), replica.id().partition());
+    var audit = new PartitionAudit(objects, depth, new ReplayedProducers(clock.latestMillis()));
     PartitionAudit.Outcome found =
-        new PartitionAudit(objects, depth, new ReplayedProducers(clock.latestMillis()))
-            .forRepair(
-                recorded,
-                replica.role().isLeader()
-                    ? replica.log().logStartOffset()
-                    : PartitionAudit.NO_LOCAL_COPY);
+        audit.forRepair(
+            recorded,
+            replica.role().isLeader()
+                ? replica.log().logStartOffset()
+                : PartitionAudit.NO_LOCAL_COPY);
     Manifest manifest = found.manifest();
     if (!found.isDraft() && manifest.pointer().sequence() <= recordedOf(replica).sequence()) {
       return true;
     }
-    List<String> losses = losses(replica, recorded, found);
+    List<String> losses = losses(replica, recorded, audit, found);
     if (!losses.isEmpty() && !options.acceptLoss()) {
       losses.forEach(
           loss -> problems.add(loss + " To continue without these records, add --accept-loss."));
@@ -144,7 +144,10 @@ final class ManifestRepair {
   }
 
   private static List<String> losses(
-      ReplicatedPartition replica, RemoteLog recorded, PartitionAudit.Outcome found) {
+      ReplicatedPartition replica,
+      RemoteLog recorded,
+      PartitionAudit audit,
+      PartitionAudit.Outcome found) {
     List<String> losses = new ArrayList<>();
     if (!found.lost().isEmpty()) {
       losses.add(ReportText.lost(LedPartitions.nameOf(replica), found.lost()));
@@ -152,8 +155,9 @@ final class ManifestRepair {
     long end = found.manifest().endOffset();
     PartitionLog log = replica.log();
     if (end > recorded.nextOffset()
-        && log.localTier().epochAt(Math.min(end, log.logEndOffset()) - 1)
-            > found.manifest().leaderEpoch()) {
+        && (log.localTier().epochAt(Math.min(end, log.logEndOffset()) - 1)
+                > found.manifest().leaderEpoch()
+            || audit.contradicts(found.manifest(), log))) {
       losses.add(
           "Partition "
               + LedPartitions.nameOf(replica)
