@@ -127,6 +127,15 @@ public final class DynamicBrokerConfigs {
           "How long a deleted topic is kept for 'millrace topics undelete'; -1 for the topic's"
               + " file.delete.delay.ms. If you use a properties file, set it on all brokers.");
 
+  public static final ConfigKey<Long> DISK_RESERVE =
+      ConfigKey.bigInteger(
+          "log.disk.reserve.bytes",
+          -1,
+          -1,
+          1L << 50,
+          "Producers are refused while a log directory has less free space than this. With -1, the"
+              + " reserve is 5% of the disk, but at most 512 MiB; 0 turns it off.");
+
   /** See {@code MetadataImage.isCordoned}. */
   static final ConfigKey<String> CORDONED =
       new ConfigKey<>(
@@ -171,6 +180,7 @@ public final class DynamicBrokerConfigs {
           CLEANER_THREADS,
           CLOCK_HOLD,
           DELETE_GRACE,
+          DISK_RESERVE,
           HEAL_AFTER,
           MAX_CONNECTIONS,
           PRODUCER_EXPIRATION_MS,

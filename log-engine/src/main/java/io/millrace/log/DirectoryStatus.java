@@ -15,6 +15,7 @@ import java.util.List;
  *     check is off
  * @param logs the logs in it, as far as they are known
  * @param copies unfinished copies of logs in other directories
+ * @param space its reserve
  */
 public record DirectoryStatus(
     String path,
@@ -24,7 +25,8 @@ public record DirectoryStatus(
     long usableBytes,
     int scrubPercent,
     List<PartitionLog> logs,
-    List<PartitionLog> copies) {
+    List<PartitionLog> copies,
+    DiskSpace space) {
 
   /** With less space, the directory would soon be full again. */
   private static final long ROOM_TO_GO_ON = 64L << 20;
@@ -36,16 +38,22 @@ public record DirectoryStatus(
     copies = List.copyOf(copies);
   }
 
+  /** A directory without a reserve. */
+  public DirectoryStatus(String path, String offlineReason, boolean full, long totalBytes, long usableBytes, int scrubPercent, List<PartitionLog> logs, List<PartitionLog> copies) {
+    this(path, offlineReason, full, totalBytes, usableBytes, scrubPercent, logs, copies, new DiskSpace(path));
+  }
+
   public boolean isOnline() {
     return offlineReason.isEmpty();
   }
 
   /**
    * Whether it was full and has free space again: a twentieth of the disk, or 64 MiB if that is
-   * less.
+   * less. A directory with a reserve needs much less, because it then refuses producers.
    */
   public boolean hasRoomAgain() {
-    return full && usableBytes >= reserveBytes();
+    return full
+        && usableBytes >= (space.reserveBytes() > 0 ? space.minimumBytes() : reserveBytes());
   }
 
   /** The space that background work must leave free; see {@link #hasRoomAgain}. */

@@ -1,5 +1,8 @@
 package io.millrace.log;
 
+import java.util.function.LongSupplier;
+import io.millrace.api.Internal;
+import org.jspecify.annotations.Nullable;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.ReadMemory;
@@ -18,6 +21,7 @@ import io.millrace.protocol.record.ReadMemory;
  *     check of stored batches reads in each directory; 0 turns it off
  * @param journal how small writes are made durable
  * @param reads the memory for records that are read from the logs
+ * @param reserveBytes {@code log.disk.reserve.bytes}; null if the free space is not watched
  */
 public record LogManagerConfig(
     LogConfig defaults,
@@ -28,7 +32,8 @@ public record LogManagerConfig(
     CleanerConfig cleaner,
     long scrubBytesPerSecond,
     JournalConfig journal,
-    ReadMemory reads) {
+    ReadMemory reads,
+    @Nullable LongSupplier reserveBytes) {
 
   public static final LogManagerConfig DEFAULT =
       new LogManagerConfig(
@@ -50,6 +55,11 @@ public record LogManagerConfig(
               + checkpointIntervalMs
               + " must be positive");
     }
+  }
+
+  /** Settings without a reserve. */
+  public LogManagerConfig(LogConfig defaults, long tailCacheBytes, ProducerExpiration producers, long retentionCheckIntervalMs, long checkpointIntervalMs, CleanerConfig cleaner, long scrubBytesPerSecond, JournalConfig journal, ReadMemory reads) {
+    this(defaults, tailCacheBytes, producers, retentionCheckIntervalMs, checkpointIntervalMs, cleaner, scrubBytesPerSecond, journal, reads, null);
   }
 
   /** Settings without a limit on the memory for reads. */
@@ -119,8 +129,7 @@ public record LogManagerConfig(
         checkpointIntervalMs,
         cleaner,
         scrubBytesPerSecond,
-        other,
-        reads);
+        other, reads, reserveBytes);
   }
 
   public LogManagerConfig withReads(ReadMemory other) {
@@ -132,7 +141,11 @@ public record LogManagerConfig(
         checkpointIntervalMs,
         cleaner,
         scrubBytesPerSecond,
-        journal,
-        other);
+        journal, other, reserveBytes);
+  }
+
+  @Internal
+  public LogManagerConfig withReserve(LongSupplier bytes) {
+    return new LogManagerConfig(defaults, tailCacheBytes, producers, retentionCheckIntervalMs, checkpointIntervalMs, cleaner, scrubBytesPerSecond, journal, reads, bytes);
   }
 }

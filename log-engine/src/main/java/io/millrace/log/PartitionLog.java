@@ -309,6 +309,12 @@ public interface PartitionLog {
   /** Bytes of all segments. */
   long sizeInBytes();
 
+  /** The room on the disk of this log. The log counts its appends there, but refuses none. */
+  @Internal
+  default DiskSpace space() {
+    return new DiskSpace("");
+  }
+
   /**
    * Reads whole batches, beginning with the one that holds {@code fromOffset}.
    *

@@ -1,5 +1,7 @@
 package io.millrace.protocol;
 
+import java.util.Set;
+import io.millrace.api.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,17 @@ public final class TopicNames {
   /** In characters: {@code <name>-<partition>} and a suffix must fit into a file name. */
   public static final int MAX_LENGTH = 249;
 
+  /** Kafka's three, and that of the schema registry. */
+  private static final Set<String> INTERNAL =
+      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__schema_registry");
+
   private TopicNames() {}
+
+  /** Whether brokers store their own state in this topic. */
+  @Internal
+  public static boolean isInternal(String name) {
+    return INTERNAL.contains(name);
+  }
 
   /** The problem with a name, or null if it is valid. */
   public static @Nullable String problem(@Nullable String name) {

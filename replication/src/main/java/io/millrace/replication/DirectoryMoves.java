@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
@@ -236,7 +237,8 @@ final class DirectoryMoves {
 
   /** A full disk would take all its replicas offline, so a copy leaves a reserve. */
   private static boolean hasRoom(DirectoryStatus target, long bytes) {
-    return target.usableBytes() < 0 || bytes <= target.usableBytes() - target.reserveBytes();
+    long floor = Math.max(target.reserveBytes(), target.space().floorOf(DiskSpace.Use.MOVE));
+    return target.usableBytes() < 0 || bytes <= target.usableBytes() - floor;
   }
 
   /** The copy must be on the disk before the log is deleted, whatever the topic says. */

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -74,6 +75,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   /** Whether this replica has nothing to replace the leader's damaged records at its log end. */
   private volatile boolean lacksOwnCopy;
+
+  /** The size of the fetched records that the disk had no room for; 0 unless this role is paused. */
+  private volatile int waitingBytes;
 
   private @Nullable Listener waiting;
 
@@ -229,6 +233,16 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   @Override
+  public String shortDirectory() {
+    return log.space().isShort() ? log.space().directory() : "";
+  }
+
+  @Override
+  public boolean isPaused() {
+    return waitingBytes > 0;
+  }
+
+  @Override
   public boolean isFollowing() {
     return !closed;
   }
@@ -356,6 +370,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       // records, it may have had the marker of a transaction, which would then stay open here.
       restartAt(appendedEnd);
     }
+    if (pausedForSpace(data)) {
+      return false;
+    }
     if (data.records().sizeInBytes() > 0 && !append(data.records())) {
       return false;
     }
@@ -368,6 +385,39 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     leadersHighWatermark = data.highWatermark();
     leadersLogStart = data.logStartOffset();
     return true;
+  }
+
+  /** Takes only the leader's offsets if the disk has no room for the records. */
+  private boolean pausedForSpace(FetchedData data) {
+    int bytes = Math.max(waitingBytes, data.records().sizeInBytes());
+    boolean pauses = bytes > 0 && !ReserveRule.mayCopy(log, useOfSpace(), bytes);
+    if (pauses != isPaused()) {
+      LOG.info(
+          "copying {} partition={} path={}",
+          pauses ? "waits for disk space" : "continues",
+          log.id(),
+          log.space().directory());
+      waitingBytes = pauses ? bytes : 0;
+    }
+    if (pauses) {
+      Listener listener = waiting;
+      waiting = null;
+      if (listener != null) {
+        listener.onPaused();
+      }
+      leadersHighWatermark = data.highWatermark();
+      leadersLogStart = data.logStartOffset();
+      tellWhenDurable();
+    }
+    return pauses;
+  }
+
+  private DiskSpace.Use useOfSpace() {
+    if (isCandidate()) {
+      return DiskSpace.Use.IN_SYNC;
+    }
+    boolean moves = purpose == Purpose.MOVE || purpose == Purpose.URGENT_MOVE;
+    return moves ? DiskSpace.Use.MOVE : DiskSpace.Use.BACKLOG;
   }
 
   /** Any thread. */

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.concurrent.TaskFailures;
@@ -260,12 +261,31 @@ final class LeaderPartition implements PartitionRole {
       short acks,
       long deadlineNanos,
       CompletableFuture<ProduceResult> done) {
+    append(records, acks, deadlineNanos, /* mayUseReserve= */ false, done);
+  }
+
+  /** Dead letters may use a part of the reserve, because their queue cannot shrink otherwise. */
+  void appendDeadLetters(
+      MemoryRecords records, short acks, long deadlineNanos, CompletableFuture<ProduceResult> done) {
+    boolean fits = log.space().hasRoom(DiskSpace.Use.BACKLOG, records.sizeInBytes());
+    append(records, acks, deadlineNanos, fits, done);
+  }
+
+  private void append(
+      MemoryRecords records, short acks, long deadlineNanos, boolean mayUseReserve, CompletableFuture<ProduceResult> done) {
     assert loop.owns("append");
     if (!admitsClients(done)) {
       return;
     }
     if (refusedForWantOfReplicas(acks, done)) {
       noteRefused(BatchId.ofFirst(records));
+      return;
+    }
+    String shortage = mayUseReserve ? null : spaceShortage();
+    if (shortage != null && !ReserveRule.isStored(log, BatchId.ofFirst(records))) {
+      rejections.doubt(context.clock().monotonicNanos());
+      noteRefused(BatchId.ofFirst(records));
+      done.complete(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, shortage));
       return;
     }
     answer(log.appendAsLeader(records, leaderEpoch), records, acks, deadlineNanos, done);
@@ -507,6 +527,11 @@ final class LeaderPartition implements PartitionRole {
     rejections.doubt(context.clock().monotonicNanos());
     done.complete(ProduceResult.failed(ErrorCode.NOT_ENOUGH_REPLICAS, tooFew(minInSync)));
     return true;
+  }
+
+  /** Names the disk that has no room for new records; null if all disks have room. */
+  @Nullable String spaceShortage() {
+    return ReserveRule.objection(log, rivals, context);
   }
 
   /** Makes the producer's later batches wait for this one. */

@@ -115,10 +115,13 @@ public record MirrorWrites(ReplicatedPartition replica, int leaderEpoch) {
         after,
         (leader, deadline, done) -> {
           Mirror mirror = leader.mirror();
+          String shortage = records.sizeInBytes() > 0 ? leader.spaceShortage() : null;
           if (mirror == null || !allowed.test(mirror.state())) {
             done.complete(
                 ProduceResult.failed(
                     ErrorCode.INVALID_UPDATE_VERSION, "the state of the mirror has changed"));
+          } else if (shortage != null) {
+            done.complete(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, shortage));
           } else if (!leader.refusedForWantOfReplicas(ALL, done)) {
             assert leader.leaderEpoch() == leaderEpoch : leader.leaderEpoch() + " in " + this;
             AppendResult result = change.apply(replica.log());

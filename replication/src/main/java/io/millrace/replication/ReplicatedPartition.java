@@ -167,6 +167,17 @@ public final class ReplicatedPartition {
         (leader, deadline, done) -> leader.append(records, acks, deadline, done));
   }
 
+  /** Like {@link #append}, but may use a part of the disk's reserve. */
+  @Internal
+  public CompletableFuture<ProduceResult> appendDeadLetters(
+      MemoryRecords records, short acks, int timeoutMs) {
+    return onLeader(
+        -1,
+        timeoutMs,
+        records::release,
+        (leader, deadline, done) -> leader.appendDeadLetters(records, acks, deadline, done));
+  }
+
   /**
    * Appends a batch of a transaction like {@link #append}. The first one waits until the
    * coordinator has confirmed that the partition belongs to the transaction.
@@ -433,6 +444,27 @@ public final class ReplicatedPartition {
           replica, request.replicaEpoch(), request.fetchOffset(), result.readableEnd());
     }
     return noteActivity(request, result);
+  }
+
+  /**
+   * Takes note of what a follower's fetch says about its disk.
+   *
+   * @param shortDirectory the follower's log directory if it is short of space, otherwise empty
+   */
+  @Internal
+  public void noteFollowerSpace(int replicaId, String shortDirectory) {
+    LeaderPartition leader = role.now().asLeader();
+    ReplicaProgress replica = leader == null ? null : leader.progressOf(replicaId);
+    if (replica == null) {
+      return;
+    }
+    if (shortDirectory.isEmpty()) {
+      replica.noteShortage(null);
+    } else {
+      replica.noteShortage(
+          new ReplicaProgress.Shortage(shortDirectory, context.clock().monotonicNanos()));
+      log.space().requestRetention(); // the follower takes its log start from this leader
+    }
   }
 
   /** Whether this replica serves consumers in its rack without being the leader. Wait-free. */

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.log.storage.FileLogStorage;
+import io.millrace.log.storage.SpareFile;
 import io.millrace.log.LogDirectory;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.CheckedText;
@@ -287,6 +289,11 @@ final class DataDirectories {
       throws IOException {
     Identity known = find(path, nodeId);
     DurableFiles.createDirectories(path);
+    if (Files.exists(path.resolve(SpareFile.NAME))) {
+      FileLogStorage files = FileLogStorage.at(path);
+      SpareFile.releaseIfNeeded(files); // the quorum writes before the logs are opened
+      files.closeFiles();
+    }
     Path probe = path.resolve(".millrace-probe");
     Files.write(probe, new byte[] {1});
     Files.delete(probe);

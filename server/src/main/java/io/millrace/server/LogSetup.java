@@ -120,7 +120,8 @@ final class LogSetup {
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
         config.storage().scrubBytesPerSecond(),
         config.storage().journal(),
-        budgets.reads());
+        budgets.reads(),
+        () -> changeable.get(DynamicBrokerConfigs.DISK_RESERVE));
   }
 
   private static FileLogStorage storage(

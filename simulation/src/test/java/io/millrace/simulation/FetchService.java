@@ -120,6 +120,7 @@ final class FetchService {
           partitions.add(data.errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code()).build());
           continue;
         }
+        partition.noteFollowerSpace(request.replicaState().replicaId(), asked.shortDirectory());
         ReadResult result =
             partition.read(
                 ReadRequest.ofFollower(

@@ -1,5 +1,8 @@
 package io.millrace.log.directory;
 
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -40,14 +43,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The {@link LogCatalog} is looked up by any thread; all else belongs to the append loop.
  */
-final class DirectoryRuntime implements LogHost {
+final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRuntime.class);
 
   private static final long JOURNAL_ERASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
-   * Short, because a segment that the reopened directory deletes takes space while it is open here.
+   * How long reads in progress may keep a deleted segment open while its space is needed.
    */
   private static final long MAX_CLOSE_DELAY_MS = 500;
 
@@ -79,6 +82,11 @@ final class DirectoryRuntime implements LogHost {
   private final LogCatalog catalog;
   private final LogCleaner cleaner;
   private final LogScrubber scrubber;
+  private final DiskSpace space;
+
+  /** Null if the directory keeps no reserve. */
+  private final @Nullable SpaceWatch spaceWatch;
+
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
@@ -145,6 +153,10 @@ final class DirectoryRuntime implements LogHost {
             clock,
             storage.describe(),
             catalog::logs);
+    this.space = new DiskSpace(storage.describe());
+    LongSupplier reserve = config.reserveBytes();
+    this.spaceWatch =
+        reserve == null ? null : new SpaceWatch(directory, reserve, space, journal, this);
   }
 
   String root() {
@@ -187,7 +199,8 @@ final class DirectoryRuntime implements LogHost {
         usable,
         scrubbed,
         List.copyOf(logs()),
-        List.copyOf(catalog.copies()));
+        List.copyOf(catalog.copies()),
+        space);
   }
 
   /** Whether all its disk access has ended, so that it can be replaced. */
@@ -242,6 +255,16 @@ final class DirectoryRuntime implements LogHost {
     return journal;
   }
 
+  @Override
+  public DiskSpace space() {
+    return space;
+  }
+
+  @Override
+  public boolean isInService() {
+    return isOnline() && !stopped;
+  }
+
   /** Removes the checkpoint entry of a log that could not be opened. Any thread. */
   void forget(TopicPartitionId unopened) {
     checkpointer.forget(unopened.directoryName());
@@ -277,6 +300,9 @@ final class DirectoryRuntime implements LogHost {
       }
       tails.trim();
       flush.start();
+      if (spaceWatch != null) {
+        spaceWatch.afterAppends();
+      }
     } catch (IOException e) {
       failed(e);
     }
@@ -306,6 +332,9 @@ final class DirectoryRuntime implements LogHost {
       LOG.error("taking log directory offline path={} logs={}", root(), logs().size(), cause);
     }
     offlineReason = reason;
+    if (full && spaceWatch != null) {
+      spaceWatch.diskIsFull();
+    }
     flush.stop();
     journal.stop();
     scrubber.stop();
@@ -351,7 +380,8 @@ final class DirectoryRuntime implements LogHost {
   @Override
   public void removeLater(Segment segment, long delayMs) {
     journal.noteDeletion();
-    removals.runLater(() -> remove(segment), delayMs);
+    removals.runLater(
+        () -> remove(segment), space.isShort() ? Math.min(delayMs, MAX_CLOSE_DELAY_MS) : delayMs);
   }
 
   private void remove(Segment segment) throws IOException {
@@ -379,6 +409,9 @@ final class DirectoryRuntime implements LogHost {
     scheduleJournalErasure();
     cleaner.start();
     scrubber.start();
+    if (spaceWatch != null) {
+      spaceWatch.start();
+    }
   }
 
   ScrubStats scrubStats() {
@@ -468,6 +501,17 @@ final class DirectoryRuntime implements LogHost {
     } catch (IOException e) {
       failed(e);
     }
+  }
+
+  @Override
+  public void retainUrgently() {
+    retain();
+    logs().forEach(SegmentedLog::expireCommitted);
+  }
+
+  @Override
+  public long unwrittenBytes() {
+    return writeBehind.unwrittenBytes();
   }
 
   CompletableFuture<Void> onAppendLoop(Runnable task) {

@@ -111,6 +111,11 @@ final class WriteBehind {
     }
   }
 
+  /** The bytes of all logs that wait for their write. */
+  long unwrittenBytes() {
+    return scheduled.stream().mapToLong(WriteBehind::pendingBytes).sum();
+  }
+
   private static long pendingBytes(SegmentedLog log) {
     WriteBehindFile file = log.unwrittenFile();
     return file == null ? 0 : file.pendingBytes();

@@ -97,6 +97,8 @@ public final class Journal implements Closeable {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean stopped;
   private volatile boolean suspended;
+  private volatile boolean paused;
+  private volatile long maxFileBytes = Long.MAX_VALUE;
   private final AtomicBoolean hasDeletedRecords = new AtomicBoolean();
 
   // Guarded by the lock.
@@ -213,7 +215,7 @@ public final class Journal implements Closeable {
   // hot: LogBenchmark
   public boolean tryAdd(Write write) {
     JournalEntry entry = write.entry();
-    if (suspended || !lock.tryLock()) {
+    if (suspended || paused || !lock.tryLock()) {
       return false;
     }
     try {
@@ -239,7 +241,7 @@ public final class Journal implements Closeable {
 
   /** Whether {@link #tryAdd} fails only for a moment. A {@link #commit} waits for that to pass. */
   public boolean isLocked() {
-    return fileBytes > 0 && !suspended && lock.isLocked();
+    return fileBytes > 0 && !suspended && !paused && lock.isLocked();
   }
 
   /** Makes all added writes durable. */
@@ -332,6 +334,18 @@ public final class Journal implements Closeable {
     return true;
   }
 
+  /**
+   * Adapts the journal to its disk. Never waits.
+   *
+   * @param bytes about how large each file may get
+   * @param pause whether {@link #tryAdd} refuses all entries
+   */
+  @Internal
+  public void limit(long bytes, boolean pause) {
+    maxFileBytes = bytes;
+    paused = pause;
+  }
+
   /** Rejects further writes. */
   public void stop() {
     stopped = true;
@@ -351,7 +365,7 @@ public final class Journal implements Closeable {
   }
 
   private boolean hasReached(long bytes) {
-    return halves.getFirst().file.usedBytes() >= Math.min(fileBytes, bytes);
+    return halves.getFirst().file.usedBytes() >= Math.min(Math.min(fileBytes, maxFileBytes), bytes);
   }
 
   /** Emptying a file flushes every log in it, so with more logs it happens later. */

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
@@ -31,9 +32,11 @@ final class LogAppender {
   private static final int MAX_FILLER_OFFSETS = 2_000_000_000;
 
   private final LogState state;
+  private final DiskSpace space;
 
-  LogAppender(LogState state) {
+  LogAppender(LogState state, DiskSpace space) {
     this.state = state;
+    this.space = space;
   }
 
   AppendResult appendAsLeader(MemoryRecords records, int leaderEpoch) throws IOException {
@@ -312,6 +315,7 @@ final class LogAppender {
       return false;
     }
     return active.stagedPosition() + size > state.config.segmentBytes()
+        || active.stagedPosition() >= space.segmentLimit()
         || lastOffset - active.baseOffset() >= Integer.MAX_VALUE
         || active.aborted().isFull()
         || (active.firstAppendMs() >= 0
@@ -330,6 +334,7 @@ final class LogAppender {
             batch.baseOffset(), size, batch.maxTimestamp(), state.config.indexIntervalBytes(), now);
     state.nextOffset = batch.lastOffset() + 1;
     chunk.stage(size, state.nextOffset);
+    space.appended(size);
     if (batch.hasProducerId()) {
       AbortedTransaction aborted =
           state.producers.update(ProducerBatch.of(batch), state.clock.latestMillis());

@@ -1,5 +1,7 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
@@ -53,4 +55,10 @@ public interface LogHost {
 
   /** The journal of the directory. Any thread. */
   Journal journal();
+
+  /** The room on the directory's disk. Any thread. */
+  @Internal
+  default DiskSpace space() {
+    return new DiskSpace("");
+  }
 }

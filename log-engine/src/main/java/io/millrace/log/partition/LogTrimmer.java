@@ -314,6 +314,23 @@ final class LogTrimmer {
     removeExpired(nowMs);
   }
 
+  /**
+   * Gives up the committed part of the oldest segment, if the whole segment is past the retention.
+   * A follower without space cannot copy the rest, so the segment would never be committed and
+   * removed. The new log start lets that follower free its disk.
+   */
+  void expireCommitted() throws IOException {
+    Segment oldest = state.segments.first();
+    long bytesAfter = state.segments.sizeInBytes() - oldest.endPosition();
+    if (!state.config.tier().enabled()
+        && !isCommitted(oldest)
+        && state.offsets.highWatermarkAcquire() <= state.flushedEnd
+        && isPastRetention(oldest, bytesAfter, state.clock.earliestMillis())
+        && oldest.maxTimestamp() >= 0) { // the age of a file ignores records that are in memory
+      advanceLogStart(state.offsets.highWatermarkAcquire());
+    }
+  }
+
   private boolean isExpired(Segment segment, LogConfig config, long nowMs) throws IOException {
     boolean tiered = config.tier().enabled();
     long retentionMs = tiered ? config.tier().localRetentionMs() : config.retentionMs();
@@ -543,14 +560,19 @@ final class LogTrimmer {
           && (segment.nextOffset() <= state.offsets.logStartAcquire()
               || isSurplusCopy(segment, bytesAfter, nowMs));
     }
+    return isCommitted(segment)
+        && (segment.nextOffset() <= state.offsets.logStartAcquire()
+            || isPastRetention(segment, bytesAfter, nowMs));
+  }
+
+  private boolean isPastRetention(Segment segment, long bytesAfter, long nowMs) throws IOException {
+    LogConfig config = state.config;
     boolean tooMuch =
         config.delete()
             && config.retentionBytes() >= 0
             && bytesAfter >= config.retentionBytes()
             && !(config.hold().againstSize() && isUnfinished(segment));
-    return isCommitted(segment)
-        && (segment.nextOffset() <= state.offsets.logStartAcquire()
-            || (!followsLeader && (tooMuch || isExpired(segment, config, nowMs))));
+    return !followsLeader && (tooMuch || isExpired(segment, config, nowMs));
   }
 
   /**

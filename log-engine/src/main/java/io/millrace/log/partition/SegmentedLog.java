@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
@@ -70,7 +71,7 @@ public final class SegmentedLog implements PartitionLog {
     this.appendLoop = appendLoop;
     this.host = host;
     this.recoveredStart = state.offsets.logStartAcquire();
-    this.appender = new LogAppender(state);
+    this.appender = new LogAppender(state, host.space());
     this.trimmer = new LogTrimmer(this, state, host);
     this.flusher = new LogFlusher(this, state, host, trimmer);
     this.cleaning = new LogCleaning(this, state, host);
@@ -568,6 +569,16 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
+  /** See {@link LogTrimmer#expireCommitted}. */
+  @Internal
+  public void expireCommitted() {
+    synchronized (state.retentionLock) {
+      if (state.isConfigured) {
+        whileServing(trimmer::expireCommitted);
+      }
+    }
+  }
+
   @Override
   public void setHighWatermark(long offset) {
     assert appendLoop.owns("setHighWatermark");
@@ -864,6 +875,12 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public CompletableFuture<Void> load(long fromOffset, int maxBytes) {
     return reader.load(fromOffset, maxBytes);
+  }
+
+  @Internal
+  @Override
+  public DiskSpace space() {
+    return host.space();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.log.storage;
 
+import java.nio.file.FileStore;
 import io.millrace.api.Internal;
 import io.millrace.storage.DurableFiles;
 import java.io.Closeable;
@@ -55,6 +56,9 @@ public final class FileLogStorage implements LogStorage {
   private final FlushTimer timer;
   private final Queue<WeakReference<FileChannel>> opened = new ConcurrentLinkedQueue<>();
   private final FileCache cache;
+
+  /** Kept because each lookup reads the table of mounts. */
+  private volatile @Nullable FileStore store;
 
   private FileLogStorage(Path root, FlushTimer timer, int maxCachedFiles) throws IOException {
     this.cache = new FileCache(maxCachedFiles, new Descriptors(), timer);
@@ -312,7 +316,13 @@ public final class FileLogStorage implements LogStorage {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    cache.rename(from, to, () -> Renames.rename(resolve(from), resolve(to)));
+    try {
+      cache.rename(from, to, () -> Renames.rename(resolve(from), resolve(to)));
+    } catch (FileSystemException e) {
+      // A longer name can need another block for its directory.
+      IOException known = DiskFullException.of(String.valueOf(e.getMessage()), e, -1);
+      throw known instanceof DiskFullException ? known : e;
+    }
   }
 
   @Override
@@ -354,11 +364,20 @@ public final class FileLogStorage implements LogStorage {
 
   @Override
   public long totalBytes() throws IOException {
-    return Files.getFileStore(root).getTotalSpace();
+    return store().getTotalSpace();
   }
 
   @Override
   public long usableBytes() throws IOException {
-    return Files.getFileStore(root).getUsableSpace();
+    return store().getUsableSpace();
+  }
+
+  private FileStore store() throws IOException {
+    FileStore known = store;
+    if (known == null) {
+      known = Files.getFileStore(root);
+      store = known;
+    }
+    return known;
   }
 }

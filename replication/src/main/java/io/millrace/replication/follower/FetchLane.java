@@ -40,8 +40,18 @@ final class FetchLane {
 
   FetchPosition position = new FetchPosition(0, -1, 0, 0);
 
+  // What the next fetch says about the disk. A session must remember exactly what was sent.
+  String shortDirectory = "";
+  boolean paused;
+
   FetchLane(FetchTarget target) {
     this.target = target;
+  }
+
+  /** Call this once for each fetch. */
+  void lookAtDisk() {
+    shortDirectory = target.shortDirectory();
+    paused = target.isPaused();
   }
 
   FetchPartition toRequest(int maxBytes) {
@@ -52,7 +62,8 @@ final class FetchLane {
         .lastFetchedEpoch(position.lastFetchedEpoch())
         .logStartOffset(target.logStartOffset())
         .highWatermark(position.highWatermark())
-        .partitionMaxBytes(maxBytes)
+        .partitionMaxBytes(paused ? 1 : maxBytes)
+        .shortDirectory(shortDirectory)
         .build();
   }
 }

@@ -124,6 +124,7 @@ final class FetchLanes {
         boolean following = lane.target.isFollowing();
         become(lane, following ? State.ASKED : State.RESTING); // it is about to be removed
         if (following) {
+          lane.lookAtDisk();
           asked.add(lane);
         }
       }

@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.TopicPartitionId;
 
@@ -50,6 +51,21 @@ public interface FetchTarget {
     return 0;
   }
 
+  /** The replica's log directory if it is short of space, otherwise empty. Any thread. */
+  @Internal
+  default String shortDirectory() {
+    return "";
+  }
+
+  /**
+   * Whether the replica has no room for records. Its fetches go on slowly, because only the
+   * leader's log start can free its disk. Any thread.
+   */
+  @Internal
+  default boolean isPaused() {
+    return false;
+  }
+
   /** Reports the initial fetch position, once the whole log is on disk. */
   void start(Listener listener);
 
@@ -78,5 +94,11 @@ public interface FetchTarget {
 
     /** The data could not be used; the fetch should be retried later. */
     void onRefused(String reason);
+
+    /** Like {@link #onRefused}, for a target that {@link FetchTarget#isPaused}. */
+    @Internal
+    default void onPaused() {
+      onRefused("the disk has no room");
+    }
   }
 }

@@ -29,12 +29,16 @@ final class FollowerSession {
   private static final class Sent {
     final FetchPosition position;
     final long logStartOffset;
+    final String shortDirectory;
+    final boolean paused;
 
     /** The epoch of the last fetch that covered the lane. */
     int epoch;
 
-    Sent(FetchPosition position, long logStartOffset) {
-      this.position = position;
+    Sent(FetchLane lane, long logStartOffset) {
+      this.position = lane.position;
+      this.shortDirectory = lane.shortDirectory;
+      this.paused = lane.paused;
       this.logStartOffset = logStartOffset;
     }
   }
@@ -56,8 +60,10 @@ final class FollowerSession {
       long logStartOffset = lane.target.logStartOffset();
       if (known == null
           || !known.position.equals(lane.position)
-          || known.logStartOffset != logStartOffset) {
-        known = new Sent(lane.position, logStartOffset);
+          || known.logStartOffset != logStartOffset
+          || !known.shortDirectory.equals(lane.shortDirectory)
+          || known.paused != lane.paused) {
+        known = new Sent(lane, logStartOffset);
         sent.put(lane, known);
         changed.add(lane);
       }

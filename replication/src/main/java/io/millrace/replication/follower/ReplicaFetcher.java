@@ -461,7 +461,7 @@ public final class ReplicaFetcher {
     if (fetched != null) {
       limit.copied(lane.target.id(), fetched.records().sizeInBytes());
     }
-    if (fetched != null && fetched.isNoNews(lane.target.producerHorizon())) {
+    if (fetched != null && !lane.paused && fetched.isNoNews(lane.target.producerHorizon())) {
       fetched.records().release();
       return;
     }
@@ -510,16 +510,24 @@ public final class ReplicaFetcher {
             () -> {
               if (lane.isHere) {
                 LOG.warn("fetched data refused partition={} because={}", lane.target.id(), reason);
-                // Ask the log for its end again. The other lanes do not wait for that.
-                active.lanes.become(lane, State.RESTING);
-                loop.schedule(
-                    () ->
-                        handOver(lane.target.appendLoop(), List.of(() -> lane.target.start(this))),
-                    backoffNanos());
+                startLater(lane, this);
               }
             });
       }
+
+      @Override
+      public void onPaused() {
+        inbox.offer(() -> startLater(lane, this));
+      }
     };
+  }
+
+  /** Asks the log for its end again. The other lanes do not wait for that. */
+  private void startLater(FetchLane lane, FetchTarget.Listener listener) {
+    active.lanes.become(lane, State.RESTING);
+    loop.schedule(
+        () -> handOver(lane.target.appendLoop(), List.of(() -> lane.target.start(listener))),
+        backoffNanos());
   }
 
   private void rest(FetchLane lane) {

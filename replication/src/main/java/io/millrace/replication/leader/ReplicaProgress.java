@@ -1,5 +1,6 @@
 package io.millrace.replication.leader;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import java.lang.invoke.MethodHandles;
@@ -35,6 +36,10 @@ public final class ReplicaProgress {
     }
   }
 
+  /** A follower's report that the disk of its replica is down to its reserve. */
+  @Internal
+  public record Shortage(String directory, long reportedNanos) {}
+
   private final int replicaId;
   private long brokerEpoch = -1;
   private long durableEnd = HighWatermarkRule.UNKNOWN;
@@ -51,6 +56,7 @@ public final class ReplicaProgress {
 
   private volatile boolean blocked;
   private volatile int refusalsWhileEmpty;
+  private volatile @Nullable Shortage shortage;
 
   private long lastFetchNanos;
   private long leaderEndAtLastFetch;
@@ -198,6 +204,20 @@ public final class ReplicaProgress {
   @Internal
   public boolean staysEmpty() {
     return refusalsWhileEmpty == REFUSALS_TO_STAY_EMPTY;
+  }
+
+  /** Notes what a fetch said about the replica's disk; null if the disk has room. Any thread. */
+  @Internal
+  public void noteShortage(@Nullable Shortage reported) {
+    if (reported != null || shortage != null) {
+      shortage = reported;
+    }
+  }
+
+  /** See {@link #noteShortage}. Any thread. */
+  @Internal
+  public @Nullable Shortage shortage() {
+    return shortage;
   }
 
   /** Whether the replica is known to have followed this leader at the time or later. Any thread. */

@@ -129,6 +129,7 @@ public record StorageConfig(
         DynamicBrokerConfigs.CLEANER_IO_MAX,
         CLEANER_BACKOFF,
         SCRUB_IO_MAX,
+        DynamicBrokerConfigs.DISK_RESERVE,
         JOURNAL_BYTES,
         INLINE_FLUSH);
   }

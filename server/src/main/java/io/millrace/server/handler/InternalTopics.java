@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.protocol.TopicNames;
 import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.metadata.request.Result;
@@ -16,14 +17,6 @@ import org.jspecify.annotations.Nullable;
  * delete or change them, which could destroy the offsets of all groups. Constants; any thread.
  */
 public final class InternalTopics {
-  /** Kafka's three, and that of the schema registry. */
-  private static final Set<String> NAMES =
-      Set.of(
-          GroupCoordinator.TOPIC,
-          TransactionCoordinator.TOPIC,
-          ShareCoordinator.TOPIC,
-          SchemaTopic.NAME);
-
   /** The state of queues is neither compacted nor expired: its shards delete what is outdated. */
   public static final Map<String, String> SHARE_STATE_CONFIGS =
       Map.of(
@@ -37,7 +30,7 @@ public final class InternalTopics {
   private InternalTopics() {}
 
   public static boolean isInternal(@Nullable String topic) {
-    return topic != null && NAMES.contains(topic);
+    return topic != null && TopicNames.isInternal(topic);
   }
 
   /**

@@ -375,6 +375,9 @@ final class FetchAttempt {
       return new Outcome(
           wish, null, failed(found.error()), false, leaderAfter(found.error(), wish));
     }
+    if (replicaId >= 0) {
+      partition.noteFollowerSpace(replicaId, wish.shortDirectory());
+    }
     long pauseNanos = partition.throttleNanos(replicaId);
     boolean throttled = pauseNanos > 0;
     if (throttled) {

@@ -168,7 +168,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
     List<FetchWish> wishes = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
-        wishes.add(FetchWish.of(topic, partition));
+        wishes.add(FetchWish.of(topic, partition, replicaId(request) >= 0));
       }
     }
     return wishes;

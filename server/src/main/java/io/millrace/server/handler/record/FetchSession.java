@@ -171,7 +171,7 @@ final class FetchSession {
     }
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
-        put(FetchWish.of(topic, partition));
+        put(FetchWish.of(topic, partition, follower));
       }
     }
     if (!ended && partitions.size() != before) {

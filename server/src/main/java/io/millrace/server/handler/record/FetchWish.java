@@ -10,6 +10,7 @@ import io.millrace.replication.ReadResult;
  *
  * @param logStartOffset where the log of a follower starts; -1 from a consumer
  * @param highWatermark as far as a follower knows (KIP-1166), or {@link #UNKNOWN_HIGH_WATERMARK}
+ * @param shortDirectory a follower's log directory if it is short of space, otherwise empty
  */
 record FetchWish(
     String topic,
@@ -20,14 +21,20 @@ record FetchWish(
     int lastFetchedEpoch,
     int maxBytes,
     long logStartOffset,
-    long highWatermark) {
+    long highWatermark,
+    String shortDirectory) {
 
   static final long UNKNOWN_HIGH_WATERMARK = Long.MAX_VALUE;
 
   /** Identifies the partition in a session, by the id or the name of its topic. */
   record Key(String topic, Uuid topicId, int partition) {}
 
-  static FetchWish of(FetchTopic topic, FetchPartition partition) {
+  /** The wish of a reader that is not short of space. */
+  FetchWish(String topic, Uuid topicId, int partition, int currentLeaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes, long logStartOffset, long highWatermark) {
+    this(topic, topicId, partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, logStartOffset, highWatermark, "");
+  }
+
+  static FetchWish of(FetchTopic topic, FetchPartition partition, boolean isFollower) {
     return new FetchWish(
         topic.topic(),
         topic.topicId(),
@@ -37,7 +44,8 @@ record FetchWish(
         partition.lastFetchedEpoch(),
         partition.partitionMaxBytes(),
         partition.logStartOffset(),
-        partition.highWatermark());
+        partition.highWatermark(),
+        isFollower ? partition.shortDirectory() : ""); // a session does not count its size
   }
 
   /** -1 if the reader does not say. */

@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * appends records gets a reference of its own.
  */
 final class ProduceHandler implements RequestHandler<ProduceRequest> {
+  private static final short FIRST_WITH_STORAGE_ERROR = 4;
   private static final short FIRST_WITH_ZSTD = 7;
   private static final short FIRST_WITH_HINTS = 10;
 
@@ -200,7 +201,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     TopicSettings.Settings topic = settings.of(partition.id().topic());
     Recompression recompression = topic.recompression();
     if (recompression == null || !recompression.isNeeded(records)) {
-      return append(context, request, partition, records.retain(), question);
+      return append(context, request, topic, partition, records.retain(), question);
     }
     String objection = expansion.objectionToRecompress();
     if (objection != null) {
@@ -213,7 +214,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           ProduceResult.failed(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(recompression, limit));
       return reject(request, partition, records, tooLarge);
     }
-    return append(context, request, partition, expansion.count(compressed), question);
+    return append(context, request, topic, partition, expansion.count(compressed), question);
   }
 
   /**
@@ -224,9 +225,13 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private static CompletableFuture<ProduceResult> append(
       RequestContext context,
       ProduceRequest request,
+      TopicSettings.Settings topic,
       ReplicatedPartition partition,
       MemoryRecords records,
       @Nullable TransactionQuestion question) {
+    if (question == null && isDeadLetter(context, topic)) {
+      return partition.appendDeadLetters(records, request.acks(), request.timeoutMs());
+    }
     return question == null
         ? partition.append(records, request.acks(), request.timeoutMs(), -1)
         : partition
@@ -521,12 +526,19 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           .build();
     }
 
+    /** A client gives up after an error that it does not know. */
+    private ErrorCode retriedByClient(ErrorCode error) {
+      return error == ErrorCode.KAFKA_STORAGE_ERROR && context.version() < FIRST_WITH_STORAGE_ERROR
+          ? ErrorCode.NOT_ENOUGH_REPLICAS
+          : error;
+    }
+
     private PartitionProduceResponse partition(
         TopicProduceData topic, int index, ProduceResult result, LeaderHints hints) {
       PartitionProduceResponse.Builder answer =
           PartitionProduceResponse.builder()
               .index(index)
-              .errorCode(result.error().code())
+              .errorCode(retriedByClient(result.error()).code())
               .baseOffset(result.baseOffset())
               .logAppendTimeMs(result.logAppendTimeMs())
               .logStartOffset(result.logStartOffset());

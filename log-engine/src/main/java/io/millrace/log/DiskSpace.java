@@ -1,0 +1,151 @@
+package io.millrace.log;
+
+import io.millrace.api.Internal;
+import io.millrace.concurrent.SingleWriter;
+
+/**
+ * How much room a log directory has, and who may use that room. The last bytes of a disk are a
+ * reserve for the work that frees space or keeps the cluster running. See docs/design/disks.md.
+ *
+ * <p>No method asks the file system. Between two measurements, appended bytes are subtracted from
+ * the last result. The directory's append loop changes this object, and any thread may read it.
+ */
+@Internal
+@SingleWriter
+public final class DiskSpace {
+
+  /** The kinds of writes, in the order in which they stop. Internal topics never stop. */
+  public enum Use {
+    /** A replica that moves here. Moves stop early, so that they never stop producers. */
+    MOVE,
+    /** A replica that is not in sync, or a dead letter that a queue needs to get rid of. */
+    BACKLOG,
+    /** Records that the leader had accepted before it learned of the shortage. */
+    IN_SYNC
+  }
+
+  private static final long MAX_AUTOMATIC_RESERVE = 512L << 20;
+  private static final int AUTOMATIC_RESERVES_PER_DISK = 20;
+  private static final long MAX_SPARE_BYTES = 32L << 20;
+  private static final int MIN_SEGMENTS_PER_DISK = 16;
+  private static final long MIN_SEGMENT_LIMIT = 1 << 20;
+
+  /** Small writes take space twice: in their segment, and in the journal. */
+  private static final int COPIES = 2;
+
+  private final String directory;
+
+  private volatile long reserveBytes;
+  private volatile boolean isShort;
+  private volatile boolean retentionRequested;
+
+  // Only the append loop uses these.
+  private long segmentLimit = Long.MAX_VALUE;
+  private long appendedBytes;
+  private long freeBytes = Long.MAX_VALUE;
+
+  /** Starts without a reserve, and so refuses nothing until the first measurement. */
+  public DiskSpace(String directory) {
+    this.directory = directory;
+  }
+
+  /** The path of the directory, for messages. */
+  public String directory() {
+    return directory;
+  }
+
+  /** Producers are refused below this free space; 0 if there is no reserve. */
+  public long reserveBytes() {
+    return reserveBytes;
+  }
+
+  /** The free space at which a shortage ends. The margin keeps the state from flapping. */
+  public long resumeBytes() {
+    return reserveBytes / 4 * 5;
+  }
+
+  /** The size of the file that the directory deletes when the disk is full. */
+  public long spareBytes() {
+    return Math.min(MAX_SPARE_BYTES, reserveBytes / 2);
+  }
+
+  /** With less free space than this, the disk counts as full. */
+  public long minimumBytes() {
+    return spareBytes() / 4;
+  }
+
+  /** The free space that writes of this kind must leave. */
+  public long floorOf(Use use) {
+    return switch (use) {
+      case MOVE -> reserveBytes / 2 * 3;
+      case BACKLOG -> reserveBytes / 4 * 3;
+      case IN_SYNC -> spareBytes() / 2;
+    };
+  }
+
+  /** Whether producers must be refused. */
+  public boolean isShort() {
+    return isShort;
+  }
+
+  /** Asks for an early retention check, because a follower of a log here is short of space. */
+  public void requestRetention() {
+    retentionRequested = true;
+  }
+
+  // ---- the append loop
+
+  /** Whether {@link #requestRetention} was called since the last call of this method. */
+  public boolean takeRetentionRequest() {
+    boolean requested = retentionRequested;
+    retentionRequested = false; // a request that is lost here comes again with the next fetch
+    return requested;
+  }
+
+  public boolean hasRoom(Use use, long bytes) {
+    return reserveBytes == 0 || freeBytes - bytes >= floorOf(use);
+  }
+
+  /** A low estimate of the free space. */
+  public long freeBytes() {
+    return freeBytes;
+  }
+
+  /** A segment of this size is closed, because retention can free only closed segments. */
+  public long segmentLimit() {
+    return segmentLimit;
+  }
+
+  /** The sum of all calls of {@link #appended}. */
+  public long appendedBytes() {
+    return appendedBytes;
+  }
+
+  // hot: LogBenchmark
+  public void appended(int bytes) {
+    appendedBytes += bytes;
+    freeBytes -= (long) COPIES * bytes;
+    if (freeBytes < reserveBytes && reserveBytes > 0) {
+      isShort = true;
+    }
+  }
+
+  /**
+   * Takes the result of a measurement.
+   *
+   * @param setting the configured reserve; -1 derives the reserve from the size of the disk
+   * @param totalBytes 0 if the file system does not say, which turns the reserve off
+   * @param appendedBefore {@link #appendedBytes} when the measurement began
+   */
+  public void measured(long setting, long totalBytes, long usableBytes, long appendedBefore) {
+    long automatic = Math.min(MAX_AUTOMATIC_RESERVE, totalBytes / AUTOMATIC_RESERVES_PER_DISK);
+    long reserve = setting < 0 || totalBytes == 0 ? automatic : setting;
+    reserveBytes = reserve;
+    segmentLimit =
+        reserve == 0
+            ? Long.MAX_VALUE
+            : Math.max(MIN_SEGMENT_LIMIT, totalBytes / MIN_SEGMENTS_PER_DISK);
+    freeBytes = usableBytes - COPIES * (appendedBytes - appendedBefore);
+    isShort = reserve > 0 && freeBytes < (isShort ? resumeBytes() : reserve);
+  }
+}

@@ -1,0 +1,173 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DiskSpace;
+import io.millrace.log.LogDirectory;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.SpareFile;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures the free space of a directory for its {@link DiskSpace}, and keeps its {@link
+ * SpareFile}. The file system is asked on the flush loop: each second, and whenever appends have
+ * used a quarter of the room. So measurements get more frequent as a disk fills.
+ */
+@ConfinedTo("the append loop, except where a method names another thread")
+final class SpaceWatch {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
+
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A disk with more free space than this many reserves needs no spare file yet. */
+  private static final int RESERVES_WITHOUT_SPARE = 20;
+
+  /** What the watch needs from its directory. */
+  interface Directory {
+
+    boolean isInService();
+
+    /** The appended bytes that the file system has not seen yet. */
+    long unwrittenBytes();
+
+    /** Applies the retention ahead of its schedule. */
+    void retainUrgently();
+  }
+
+  private record Sizes(long total, long usable) {}
+
+  private final LogStorage storage;
+  private final EventLoop appendLoop;
+  private final EventLoop flushLoop;
+  private final LongSupplier setting;
+  private final DiskSpace space;
+  private final Journal journal;
+  private final Directory directory;
+
+  private boolean measuring;
+  private long measureAtBytes;
+  private boolean wasShort;
+
+  /** The size that the spare file is known to have. Only the flush loop uses it. */
+  private long spareBytes;
+
+  /** Takes the first measurement, on the thread that opens the directory. */
+  SpaceWatch(
+      LogDirectory place,
+      LongSupplier setting,
+      DiskSpace space,
+      Journal journal,
+      Directory directory) {
+    this.storage = place.storage();
+    this.appendLoop = place.appendLoop();
+    this.flushLoop = place.flushLoops().get(0);
+    this.setting = setting;
+    this.space = space;
+    this.journal = journal;
+    this.directory = directory;
+    SpareFile.releaseIfNeeded(storage);
+    apply(readSizes(), 0, 0);
+  }
+
+  /** Any thread. */
+  void start() {
+    appendLoop.schedule(this::tick, 0);
+  }
+
+  // hot: once for all appends of a turn
+  void afterAppends() {
+    if (space.appendedBytes() >= measureAtBytes) {
+      measure();
+    }
+  }
+
+  /** A write has failed for lack of space. */
+  void diskIsFull() {
+    flushLoop.schedule(this::releaseSpare, 0);
+  }
+
+  private void tick() {
+    if (directory.isInService()) {
+      appendLoop.schedule(this::tick, INTERVAL_NANOS);
+      measure();
+      if (space.takeRetentionRequest() || space.isShort()) {
+        directory.retainUrgently();
+      }
+    }
+  }
+
+  private void measure() {
+    if (measuring) {
+      return;
+    }
+    long appended = space.appendedBytes();
+    long unwritten = directory.unwrittenBytes();
+    measuring =
+        flushLoop.tryExecute(
+            () -> {
+              Sizes sizes = readSizes();
+              appendLoop.schedule(() -> apply(sizes, appended, unwritten), 0); // is never rejected
+              keepSpare(sizes);
+            });
+  }
+
+  /** Waits for the disk. */
+  private Sizes readSizes() {
+    try {
+      return new Sizes(storage.totalBytes(), storage.usableBytes());
+    } catch (IOException e) {
+      LOG.debug("cannot read the size of the file system path={}", storage.describe(), e);
+      return new Sizes(0, Long.MAX_VALUE);
+    }
+  }
+
+  private void apply(Sizes sizes, long appendedBefore, long unwritten) {
+    measuring = false;
+    space.measured(setting.getAsLong(), sizes.total, sizes.usable - unwritten, appendedBefore);
+    long reserve = space.reserveBytes();
+    long room = Math.max(space.freeBytes() - reserve, reserve / 4);
+    measureAtBytes = reserve == 0 ? Long.MAX_VALUE : space.appendedBytes() + room / 4;
+    // A commit takes a whole block of the journal, so offset commits would soon use up the reserve.
+    journal.limit(space.segmentLimit(), space.isShort());
+    if (space.isShort() && !wasShort) {
+      LOG.warn(
+          "refusing producers, because the disk has reached its reserve. Lower the retention of"
+              + " large topics, or add space. path={} usableBytes={} reserveBytes={}",
+          storage.describe(),
+          sizes.usable,
+          reserve);
+    } else if (wasShort && !space.isShort()) {
+      LOG.info(
+          "accepting producers again path={} usableBytes={}", storage.describe(), sizes.usable);
+    }
+    wasShort = space.isShort();
+  }
+
+  /** On the flush loop. */
+  private void keepSpare(Sizes sizes) {
+    long wanted = space.spareBytes();
+    if (!directory.isInService()) {
+      return;
+    }
+    if (sizes.usable < space.minimumBytes()) {
+      releaseSpare();
+    } else if (spareBytes < wanted
+        && sizes.usable - wanted >= space.resumeBytes()
+        && sizes.usable / RESERVES_WITHOUT_SPARE <= space.reserveBytes()
+        && SpareFile.growTo(storage, wanted)) {
+      spareBytes = wanted;
+    }
+  }
+
+  /** On the flush loop. */
+  private void releaseSpare() {
+    spareBytes = 0;
+    SpareFile.release(storage);
+  }
+}
