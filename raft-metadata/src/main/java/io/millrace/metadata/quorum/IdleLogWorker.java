@@ -20,11 +20,11 @@ final class IdleLogWorker {
   private volatile boolean closed;
 
   IdleLogWorker(RaftLog log) {
-    Object worker = field(log, "fileLogWorker");
-    thread = (ExecutorService) field(worker, "workerThreadExecutor");
-    Object queue = field(worker, "queue");
-    queueLock = (ReentrantLock) field(queue, "lock");
-    notEmpty = (Condition) field(queue, "notEmpty");
+    Object worker = RatisFields.read(log, "fileLogWorker");
+    thread = (ExecutorService) RatisFields.read(worker, "workerThreadExecutor");
+    Object queue = RatisFields.read(worker, "queue");
+    queueLock = (ReentrantLock) RatisFields.read(queue, "lock");
+    notEmpty = (Condition) RatisFields.read(queue, "notEmpty");
   }
 
   /** Runs an action that closes the log, and wakes the worker once it has been told to end. */
@@ -54,13 +54,4 @@ final class IdleLogWorker {
     }
   }
 
-  private static Object field(Object owner, String name) {
-    try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis has no field " + name, e);
-    }
   }
-}

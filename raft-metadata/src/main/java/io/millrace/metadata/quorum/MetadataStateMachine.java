@@ -59,6 +59,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   // Applier thread: whether the command applied last had format 0.
   private boolean inFormatZero;
   private volatile boolean metUnknownFormat;
+  private volatile @Nullable IOException failedVote;
 
   MetadataStateMachine(
       AppliedLog applied,
@@ -77,6 +78,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage raftStorage)
       throws IOException {
     super.initialize(raftServer, raftGroupId, raftStorage);
+    VoteFile.install(raftStorage, this::voteFailed);
     names.forceAll();
     // The life cycle must go through all its states. Otherwise Ratis rejects later snapshots.
     getLifeCycle()
@@ -139,8 +141,20 @@ final class MetadataStateMachine extends BaseStateMachine {
     try {
       names.forceNames();
     } catch (IOException e) {
-      events.onFatal("a vote for a leader of the metadata quorum cannot be written", e);
+      voteFailed(e);
       throw e;
+    }
+  }
+
+  private void voteFailed(IOException cause) {
+    failedVote = cause;
+    events.onFatal("a vote for a leader of the metadata quorum cannot be written", cause);
+  }
+
+  /** Fails if the term in memory may not be on disk. The voter must promise nothing then. */
+  void requireStoredTerm() throws IOException {
+    if (failedVote != null) {
+      throw new IOException("this voter could not store its term", failedVote);
     }
   }
 
@@ -207,6 +221,13 @@ final class MetadataStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     lastConfigurationTerm = term;
+    try {
+      RaftMetaFiles.ensureConfiguration(
+          names.configurationFile(),
+          LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build());
+    } catch (IOException e) {
+      events.onFatal("the voters of the metadata quorum cannot be written", e);
+    }
     events.onMembersChanged();
   }
 

@@ -59,6 +59,10 @@ final class RaftDirectory implements AutoCloseable {
     this.force = force;
   }
 
+  Path configurationFile() {
+    return current.resolve(RaftMetaFiles.CONFIGURATION);
+  }
+
   /** Call this after Ratis has opened its storage or installed a snapshot. */
   void forceAll() throws IOException {
     forceNames();

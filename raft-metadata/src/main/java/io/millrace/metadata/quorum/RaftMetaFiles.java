@@ -1,5 +1,8 @@
 package io.millrace.metadata.quorum;
 
+import java.io.FileInputStream;
+import java.nio.channels.ClosedByInterruptException;
+import io.millrace.storage.DurableFiles;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +21,39 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 /** Checks the two small files of Ratis. They have no checksums, so the log is their witness. */
 final class RaftMetaFiles {
 
+  static final String VOTE = "raft-meta";
+  static final String CONFIGURATION = "raft-meta.conf";
+
   private RaftMetaFiles() {}
+
+  /** Replaces a file on a thread of Ratis. An interrupt there is no failure of the disk. */
+  static void replace(Path file, byte[] content) throws IOException {
+    try {
+      DurableFiles.replace(file, content);
+    } catch (ClosedByInterruptException e) {
+      boolean interrupted = Thread.interrupted();
+      replace(file, content);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Stores an entry that names the voters, if Ratis has failed to. Ratis only logs that failure. */
+  static void ensureConfiguration(Path file, LogEntryProto entry) throws IOException {
+    LogEntryProto stored = Files.exists(file) ? read(file) : LogEntryProto.getDefaultInstance();
+    if (!stored.hasConfigurationEntry() || stored.getIndex() < entry.getIndex()) {
+      replace(file, entry.toByteArray());
+    }
+  }
+
+  private static LogEntryProto read(Path file) throws IOException {
+    try (var in = new FileInputStream(file.toFile())) { // an interrupt would close a channel
+      return LogEntryProto.parseFrom(in.readAllBytes());
+    } catch (InvalidProtocolBufferException damaged) {
+      return LogEntryProto.getDefaultInstance();
+    }
+  }
 
   /**
    * Without this file, the voter could vote a second time in a term.
@@ -26,6 +61,17 @@ final class RaftMetaFiles {
    * @param knownTerm a term that the voter has reached
    */
   static void checkTermAndVote(Path file, long knownTerm) throws IOException {
+    if (termIn(file) < knownTerm) {
+      throw new QuorumStartException(
+          "the file "
+              + file
+              + " with the term and the vote of this node is missing, damaged or older than the"
+              + " log");
+    }
+  }
+
+  /** The stored term; -1 if the file is missing or incomplete. */
+  static long termIn(Path file) throws IOException {
     List<String> lines =
         Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
     long term =
@@ -34,13 +80,7 @@ final class RaftMetaFiles {
             .mapToLong(line -> Long.parseLong(line.substring("term=".length())))
             .findFirst()
             .orElse(-1);
-    if (term < knownTerm || lines.stream().noneMatch(line -> line.matches("votedFor=[\\w.:-]*"))) {
-      throw new QuorumStartException(
-          "the file "
-              + file
-              + " with the term and the vote of this node is missing, damaged or older than the"
-              + " log");
-    }
+    return lines.stream().anyMatch(line -> line.matches("votedFor=[\\w.:-]*")) ? term : -1;
   }
 
   /**
@@ -58,11 +98,9 @@ final class RaftMetaFiles {
     if (!Files.exists(file)) {
       return false;
     }
-    LogEntryProto entry;
-    try {
-      entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-    } catch (InvalidProtocolBufferException damaged) {
-      entry = LogEntryProto.getDefaultInstance();
+    LogEntryProto entry = read(file);
+    if (!entry.hasConfigurationEntry()) {
+      return true; // a failed write leaves such a file, and it says no more than a missing one
     }
     RaftConfigurationProto stored = entry.getConfigurationEntry();
     RaftConfigurationProto original = logged.get(entry.getIndex());

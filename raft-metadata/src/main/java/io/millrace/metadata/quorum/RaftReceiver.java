@@ -79,6 +79,7 @@ final class RaftReceiver {
   }
 
   private MessageLite answer(RaftCall call) throws IOException {
+    machine.requireStoredTerm();
     byte[] bytes = call.getRequest().toByteArray();
     return switch (call.getKind()) {
       case HEARTBEAT, ENTRIES -> append(AppendEntriesRequestProto.parseFrom(bytes));
@@ -103,6 +104,7 @@ final class RaftReceiver {
     AppendEntriesReplyProto reply = appends.append(request);
     RaftServer.Division division = server.getDivision(RaftNode.GROUP);
     synchronized (division) { // Ratis holds this lock from its decision to vote until the new term
+      machine.requireStoredTerm();
       if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
           && division.getInfo().getCurrentTerm() != request.getLeaderTerm()) {
         throw new IOException("term " + request.getLeaderTerm() + " has ended");

@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import java.util.Arrays;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,8 +57,10 @@ record RaftSegment(
       position = end;
       end = StorageGuard.endOfRecord(bytes, position);
     }
+    // Ratis treats a file whose header was only partly written as an empty one.
+    int rest = hasHeader ? position : Arrays.mismatch(content, StorageGuard.HEADER);
     return new RaftSegment(
-        file, first, next - 1, term, position, !allZero(content, position), configurations);
+        file, first, next - 1, term, position, !allZero(content, rest), configurations);
   }
 
   private static boolean allZero(byte[] bytes, int from) {

@@ -1,5 +1,9 @@
 package io.millrace.metadata.quorum;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.nio.file.StandardOpenOption;
+import org.apache.ratis.util.FileUtils;
 import io.millrace.metadata.kv.KvSnapshot;
 import io.millrace.metadata.kv.UnknownFormatException;
 import io.millrace.storage.DurableFiles;
@@ -108,19 +112,16 @@ final class SnapshotFiles {
     File file = storage.getSnapshotFile(position.getTerm(), position.getIndex());
     Path temporary = file.toPath().resolveSibling(file.getName() + TEMPORARY_SUFFIX);
     try {
-      try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+      try (OutputStream out =
+          FileUtils.newOutputStreamForceAtClose(temporary.toFile(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
         OutputStream buffered = new BufferedOutputStream(out, 1 << 16);
         frozen.writeTo(buffered);
         buffered.flush();
-        out.getChannel().force(true);
       }
       synchronized (lock) {
         if (mine == generation) {
           Files.move(temporary, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
-          // computeAndSaveMd5ForFile would turn a failure of the disk into an unchecked exception.
-          MD5Hash checksum = MD5FileUtil.computeMd5ForFile(file);
-          MD5FileUtil.saveMD5File(file, checksum);
-          DurableFiles.forceDirectory(file.getParentFile().toPath());
+          MD5Hash checksum = writeChecksum(file);
           storage.updateLatestSnapshot(
               new SingleFileSnapshotInfo(
                   new FileInfo(file.toPath(), checksum), position.getTerm(), position.getIndex()));
@@ -148,6 +149,15 @@ final class SnapshotFiles {
           frozen.view().revision());
       onWritten.run();
     }
+  }
+
+  /** After a failed write, Ratis would leave an empty file, and the snapshot would seem damaged. */
+  private static MD5Hash writeChecksum(File snapshot) throws IOException {
+    MD5Hash checksum = MD5FileUtil.computeMd5ForFile(snapshot);
+    String line = HexFormat.of().formatHex(checksum.getDigest()) + " *" + snapshot.getName() + "\n";
+    DurableFiles.replace(
+        MD5FileUtil.getDigestFileForFile(snapshot).toPath(), line.getBytes(StandardCharsets.UTF_8));
+    return checksum;
   }
 
   private static void delete(Path temporary) {

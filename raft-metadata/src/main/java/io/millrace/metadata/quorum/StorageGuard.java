@@ -109,11 +109,14 @@ final class StorageGuard {
       configurations.putAll(segment.configurations());
     }
     if (!log.isEmpty() || snapshot != null) {
-      RaftMetaFiles.checkTermAndVote(current.resolve("raft-meta"), term);
+      RaftMetaFiles.checkTermAndVote(current.resolve(RaftMetaFiles.VOTE), term);
       // Ratis needs it, but a backup may have left out empty directories.
       DurableFiles.createDirectories(groupDirectory.resolve("sm"));
+    } else if (RaftMetaFiles.termIn(current.resolve(RaftMetaFiles.VOTE)) < 0) {
+      // The first write of Ratis has failed. Without the file, Ratis formats its storage again.
+      Files.deleteIfExists(current.resolve(RaftMetaFiles.VOTE));
     }
-    Path configuration = current.resolve("raft-meta.conf");
+    Path configuration = current.resolve(RaftMetaFiles.CONFIGURATION);
     if (RaftMetaFiles.shouldDropConfiguration(configuration, configurations, end, members)) {
       unneeded.add(configuration);
     }
