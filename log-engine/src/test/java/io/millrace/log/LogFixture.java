@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.storage.LogStorage;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.ShiftedClock;
@@ -33,6 +34,10 @@ final class LogFixture {
   final ShiftedClock nodeClock = new ShiftedClock(clock);
 
   Executor readers = Runnable::run;
+
+  /** What the logs see of {@link #disk}, from the next start on. */
+  LogStorage storage = disk;
+
   LogManagerConfig managerConfig = LogManagerConfig.DEFAULT;
 
   JournalConfig journal;
@@ -93,7 +98,8 @@ final class LogFixture {
             cleaner,
             scrubBytesPerSecond,
             journal,
-            managerConfig.reads());
+            managerConfig.reads(),
+            managerConfig.reserveBytes());
   }
 
   private LogManager open() {
@@ -103,7 +109,7 @@ final class LogFixture {
         managerConfig,
         List.of(
             new LogDirectory(
-                disk,
+                storage,
                 appendLoop,
                 List.of(flushLoop),
                 List.of(cleanerLoop),

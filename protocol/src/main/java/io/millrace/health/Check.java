@@ -91,12 +91,24 @@ public enum Check {
       "The replicas on them can be neither read nor written.",
       "A full disk returns by itself when you remove other files from it or enlarge it. After any other failure, repair the disk and restart the node.",
       "millrace cluster status --wait-s 300"),
+  DISK_RESERVE(
+      Severity.CRITICAL,
+      "disks that are full except for their reserve",
+      "Producers are refused in all partitions with an in-sync replica there. Consumers go on.",
+      "Lower the retention of large topics, purge deleted topics, or add space. Writes then resume by themselves.",
+      "millrace configs alter --topic TOPIC retention.ms=MS"),
   DISK_SPACE(
       Severity.WARNING,
       "disks that are nearly full",
-      "A full disk takes its replicas out of service.",
+      "When only the reserve of a disk is left, producers are refused.",
       "Add space, add a broker, or lower the retention of large topics.",
       "millrace configs alter --topic TOPIC retention.bytes=BYTES"),
+  DISK_GROWTH(
+      Severity.WARNING,
+      "topics that fill a disk",
+      "They take the space that other topics need.",
+      "Lower their retention, or slow their producers down with a quota.",
+      "millrace configs alter --topic {topic} retention.bytes=BYTES"),
   METADATA_SNAPSHOT(
       Severity.WARNING,
       "voters that cannot write snapshots",

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.server.health.DiskHistory;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
@@ -92,7 +93,9 @@ final class HealthService implements NodeService {
     own.add("the issuer of its tokens", this::checkIssuer);
     own.add("its memory", new MemoryFindings(id, context.budgets()));
     own.add("its replicas", logs::replicas);
-    own.add("its disks", logs::disks);
+    var history = new DiskHistory(context.clock());
+    history.start(runtime.logs(), context.loops().start("disk-history"));
+    own.add("its disks", out -> logs.disks(history, out));
     own.add(
         "its transactions", new TransactionFindings(runtime.registry(), maxAgeMs, context.clock()));
     own.addRemote(

@@ -87,6 +87,7 @@ class DamagedNodeFilesTest {
           new Kind(Owner.NODE, "__metadata/known-voters"),
           new Kind(Owner.SPARE, "__metadata/known-voters-source"),
           new Kind(Owner.OTHER, "directory-mark"), // see RestoreTest and MarkWriterTest
+          new Kind(Owner.OTHER, "spare-space"),
           new Kind(Owner.OTHER, "__metadata/voter"),
           new Kind(Owner.OTHER, "in_use.lock", RAFT + "in_use\\.lock"),
           new Kind(Owner.OTHER, "raft-meta", RAFT + "current/raft-meta"),

@@ -1,5 +1,7 @@
 package io.millrace.server.health;
 
+import java.util.function.Function;
+import io.millrace.api.Internal;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
 import io.millrace.health.Finding;
@@ -28,6 +30,16 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
 
   /** Waits for the file systems. */
   public void disks(Consumer<Finding> out) {
+    judgeDisks(one -> DiskTrend.unknown(DiskUse.of(one, 0)), out);
+  }
+
+  /** As {@link #disks(Consumer)}, with a forecast. */
+  @Internal
+  public void disks(DiskHistory history, Consumer<Finding> out) {
+    judgeDisks(history::trendOf, out);
+  }
+
+  private void judgeDisks(Function<DirectoryStatus, DiskTrend> trends, Consumer<Finding> out) {
     for (DirectoryStatus one : logs.directories()) {
       Path note = Path.of(one.path(), LogDirectory.JOURNAL_DAMAGE_FILE);
       if (one.isOnline() && Files.exists(note)) {
@@ -40,16 +52,7 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
         out.accept(DiskRules.reopening(nodeId, one.path()));
         continue;
       }
-      long missingBytes = one.full() ? Math.max(0, one.reserveBytes() - one.usableBytes()) : 0;
-      DiskRules.judge(
-              new DiskRules.Disk(
-                  nodeId,
-                  one.path(),
-                  !one.isOnline(),
-                  missingBytes,
-                  one.totalBytes(),
-                  one.usableBytes()))
-          .ifPresent(out);
+      trends.apply(one).judge(nodeId, one, out);
     }
   }
 

@@ -243,7 +243,7 @@ final class BadStates {
   private static Runnable fullDisk(WatchedCluster cluster) {
     cluster.create("shop-images");
     cluster.send("shop-images", "k", "v");
-    cluster.disk.freeBytes = 0;
+    cluster.disk.fillsSuddenly = true;
     cluster.send("shop-images", "k", "v");
     return () -> cluster.disk.freeBytes = FillingDisk.SIZE;
   }

@@ -15,6 +15,9 @@ final class FillingDisk {
 
   volatile long freeBytes = SIZE;
 
+  /** Lets the next write find the disk full, before any measurement can warn the node. */
+  volatile boolean fillsSuddenly;
+
   LogStorage wrap(LogStorage files) {
     return wrap(LogStorage.class, files);
   }
@@ -32,6 +35,10 @@ final class FillingDisk {
   }
 
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    if (fillsSuddenly && method.getName().equals("write")) {
+      fillsSuddenly = false;
+      freeBytes = 0;
+    }
     if (freeBytes == 0 && method.getName().equals("write")) {
       throw new DiskFullException("No space left on device", null);
     }

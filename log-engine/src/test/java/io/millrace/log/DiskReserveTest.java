@@ -1,0 +1,126 @@
+package io.millrace.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.SpareFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DiskReserveTest {
+
+  private static final int DISK_BYTES = 2_000_000;
+  private static final int RESERVE = DISK_BYTES / 20;
+  private static final String VALUE = "x".repeat(5_000);
+
+  private final LogFixture fixture = new LogFixture(JournalConfig.DEFAULT, "segment.bytes", "50000");
+
+  DiskReserveTest() {
+    fixture.disk.limitBytes(DISK_BYTES);
+    fixture.managerConfig = fixture.managerConfig.withReserve(() -> -1);
+    fixture.stopAndReopen();
+  }
+
+  @Test
+  void shortage_beginsAtTheReserve_evenIfNoTimePasses_andNothingIsDeletedEarly() {
+    int records = fill();
+    pass(10);
+
+    assertThat(fixture.disk.usableBytes()).isBetween(RESERVE * 3L / 4, RESERVE * 5L / 4);
+    assertThat(fixture.values()).hasSize(records);
+  }
+
+  @Test
+  void smallWritesDuringAShortage_takeNoBlocksOfTheJournal() throws IOException {
+    leaveFree(RESERVE / 2);
+    pass(1);
+
+    for (int i = 0; i < 100; i++) {
+      fixture.append("a commit");
+    }
+
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(100);
+  }
+
+  @Test
+  void lowerRetention_endsAShortageWithinSeconds() {
+    fill();
+
+    fixture.log.reconfigure(fixture.configWith("retention.bytes", "0"));
+    pass(4);
+
+    assertThat(fixture.log.space().isShort()).isFalse();
+  }
+
+  @Test
+  void completelyFullDisk_opensAgainWithItsSpareSpace_andRetentionFreesIt() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      fixture.append(VALUE);
+    }
+    fixture.commitAndCheckpoint();
+    leaveFree(0);
+    fixture.append(VALUE);
+    assertThat(fixture.manager.directories()).allMatch(DirectoryStatus::hasRoomAgain);
+
+    var reopened = fixture.manager.reopen("disk-a");
+    fixture.run();
+    assertThat(reopened).isCompleted();
+    fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.configWith("retention.bytes", "0"));
+    assertThat(fixture.log.space().isShort()).isTrue();
+    pass(4);
+
+    assertThat(fixture.log.space().isShort()).isFalse();
+    assertThat(fixture.disk.exists(SpareFile.NAME)).isTrue();
+  }
+
+  @Test
+  void expiredSegmentThatAFullFollowerCannotComplete_losesOnlyItsCommittedRecords() {
+    List.of("a", "b", "c").forEach(fixture::append);
+    fixture.log.setHighWatermark(2);
+    fixture.log.space().requestRetention();
+    pass(1);
+    assertThat(fixture.values()).hasSize(3);
+
+    fixture.log.reconfigure(fixture.configWith("retention.ms", "1"));
+    fixture.log.space().requestRetention();
+    pass(1);
+
+    assertThat(fixture.values()).containsExactly("c");
+  }
+
+  @Test
+  void largeDiskThatIsNearlyFull_andOneOfUnknownSize_refuseNothing() {
+    DiskSpace space = new DiskSpace("laptop");
+
+    space.measured(-1, 1L << 40, 1L << 30, 0);
+    assertThat(space.isShort()).isFalse();
+
+    space.measured(1L << 30, 0, 0, 0);
+    space.appended(100);
+    assertThat(space.isShort()).isFalse();
+  }
+
+  private int fill() {
+    int records = 0;
+    while (!fixture.log.space().isShort()) {
+      assertThat(fixture.append(VALUE)).isInstanceOf(AppendResult.Appended.class);
+      fixture.log.setHighWatermark(++records);
+    }
+    return records;
+  }
+
+  private void leaveFree(long bytes) throws IOException {
+    try (LogFile other = fixture.disk.open("other-file", true)) {
+      other.write(ByteBuffer.allocate((int) (fixture.disk.usableBytes() - bytes)), 0);
+    }
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      fixture.clock.advanceMillis(1_000);
+      fixture.run();
+    }
+  }
+}
