@@ -27,8 +27,8 @@ public final class DiskSpace {
   private static final long MAX_AUTOMATIC_RESERVE = 512L << 20;
   private static final int AUTOMATIC_RESERVES_PER_DISK = 20;
   private static final long MAX_SPARE_BYTES = 32L << 20;
-  private static final int MIN_SEGMENTS_PER_DISK = 16;
-  private static final long MIN_SEGMENT_LIMIT = 1 << 20;
+  private static final int MIN_FILES_PER_DISK = 16;
+  private static final long MIN_FILE_LIMIT = 1 << 20;
 
   /** Small writes take space twice: in their segment, and in the journal. */
   private static final int COPIES = 2;
@@ -36,11 +36,12 @@ public final class DiskSpace {
   private final String directory;
 
   private volatile long reserveBytes;
+  private volatile long segmentLimit = Long.MAX_VALUE;
   private volatile boolean isShort;
   private volatile boolean retentionRequested;
 
   // Only the append loop uses these.
-  private long segmentLimit = Long.MAX_VALUE;
+  private long fileLimit = Long.MAX_VALUE;
   private long appendedBytes;
   private long freeBytes = Long.MAX_VALUE;
 
@@ -83,6 +84,11 @@ public final class DiskSpace {
     };
   }
 
+  /** A segment of this size is closed, because retention can free only closed segments. */
+  public long segmentLimit() {
+    return segmentLimit;
+  }
+
   /** Whether producers must be refused. */
   public boolean isShort() {
     return isShort;
@@ -111,9 +117,9 @@ public final class DiskSpace {
     return freeBytes;
   }
 
-  /** A segment of this size is closed, because retention can free only closed segments. */
-  public long segmentLimit() {
-    return segmentLimit;
+  /** The size that no single file should exceed on this disk. */
+  public long fileLimit() {
+    return fileLimit;
   }
 
   /** The sum of all calls of {@link #appended}. */
@@ -136,15 +142,17 @@ public final class DiskSpace {
    * @param setting the configured reserve; -1 derives the reserve from the size of the disk
    * @param totalBytes 0 if the file system does not say, which turns the reserve off
    * @param appendedBefore {@link #appendedBytes} when the measurement began
+   * @param logs how many logs share the directory
    */
-  public void measured(long setting, long totalBytes, long usableBytes, long appendedBefore) {
+  public void measured(long setting, long totalBytes, long usableBytes, long appendedBefore, int logs) {
     long automatic = Math.min(MAX_AUTOMATIC_RESERVE, totalBytes / AUTOMATIC_RESERVES_PER_DISK);
-    long reserve = setting < 0 || totalBytes == 0 ? automatic : setting;
+    long reserve = setting < 0 ? automatic : Math.min(setting, totalBytes / 2);
     reserveBytes = reserve;
-    segmentLimit =
-        reserve == 0
-            ? Long.MAX_VALUE
-            : Math.max(MIN_SEGMENT_LIMIT, totalBytes / MIN_SEGMENTS_PER_DISK);
+    fileLimit =
+        reserve == 0 ? Long.MAX_VALUE : Math.max(MIN_FILE_LIMIT, totalBytes / MIN_FILES_PER_DISK);
+    // Active segments should take at most a quarter of the disk, but not at the price of tiny files.
+    long share = Math.max(totalBytes / 4 / Math.max(1, logs), automatic / 4);
+    segmentLimit = reserve == 0 ? fileLimit : Math.min(fileLimit, Math.max(MIN_FILE_LIMIT, share));
     freeBytes = usableBytes - COPIES * (appendedBytes - appendedBefore);
     isShort = reserve > 0 && freeBytes < (isShort ? resumeBytes() : reserve);
   }

@@ -94,11 +94,57 @@ final class DiskReserveTest {
   void largeDiskThatIsNearlyFull_andOneOfUnknownSize_refuseNothing() {
     DiskSpace space = new DiskSpace("laptop");
 
-    space.measured(-1, 1L << 40, 1L << 30, 0);
+    space.measured(-1, 1L << 40, 1L << 30, 0, 1);
     assertThat(space.isShort()).isFalse();
 
-    space.measured(1L << 30, 0, 0, 0);
+    space.measured(1L << 30, 0, 0, 0, 1);
     space.appended(100);
+    assertThat(space.isShort()).isFalse();
+  }
+
+  @Test
+  void segmentsThatWereDeletedBeforeAShortage_doNotWaitForTheirDelay() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      fixture.append(VALUE);
+    }
+    fixture.commitAndCheckpoint();
+    fixture.log.advanceLogStart(100);
+    pass(1);
+
+    leaveFree(RESERVE / 2);
+    pass(4);
+
+    assertThat(fixture.log.space().isShort()).isFalse();
+  }
+
+  @Test
+  void compaction_endsAShortage_althoughItsInputIsLargerThanTheFreeSpace() {
+    fixture.log.reconfigure(fixture.configWith("cleanup.policy", "compact", "segment.bytes", "300000"));
+    while (!fixture.log.space().isShort()) {
+      CompactedLog.put(fixture, "key", VALUE);
+    }
+
+    fixture.commitAndCheckpoint();
+    pass(20);
+
+    assertThat(fixture.log.space().isShort()).isFalse();
+  }
+
+  @Test
+  void activeSegmentsOfManyLogs_leaveMostOfTheDiskToRetention() {
+    DiskSpace space = new DiskSpace("volume");
+
+    space.measured(-1, 10L << 30, 10L << 30, 0, 30);
+
+    assertThat(30 * space.segmentLimit()).isLessThan(4L << 30);
+  }
+
+  @Test
+  void reserveThatIsLargerThanTheDisk_leavesHalfOfItForRecords() {
+    DiskSpace space = new DiskSpace("volume");
+
+    space.measured(10L << 30, 8L << 30, 5L << 30, 0, 1);
+
     assertThat(space.isShort()).isFalse();
   }
 

@@ -117,7 +117,7 @@ class ReserveRuleTest {
 
   private void setFree(long bytes) {
     DiskSpace space = node.log.space();
-    space.measured(RESERVE, 20 * RESERVE, bytes, space.appendedBytes());
+    space.measured(RESERVE, 20 * RESERVE, bytes, space.appendedBytes(), 1);
   }
 
   private ProduceResult produce(int sequence) {

@@ -1,5 +1,9 @@
 package io.millrace.server;
 
+import java.util.function.UnaryOperator;
+import io.millrace.log.storage.LogStorage;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
@@ -53,6 +57,7 @@ class SmallDisksTest {
   private EmbeddedCluster cluster;
   private Admin admin;
   private int acknowledged;
+  private UnaryOperator<LogStorage> storage = UnaryOperator.identity();
 
   @AfterEach
   void stop() throws Exception {
@@ -133,9 +138,10 @@ class SmallDisksTest {
 
   @Test
   void reserve_canBeChangedWhileTheNodeRuns() throws Exception {
+    storage = SmallDisksTest::threeQuartersFull;
     start(1);
 
-    configure(ConfigResource.Type.BROKER, "1", "log.disk.reserve.bytes", 1L << 50);
+    configure(ConfigResource.Type.BROKER, "1", "log.disk.reserve.bytes", 30L << 30);
     TestNodes.awaitTrue(() -> health(1).has(Check.DISK_RESERVE));
     produceUntilRefused();
 
@@ -144,6 +150,19 @@ class SmallDisksTest {
       configure(ConfigResource.Type.BROKER, "1", "log.disk.reserve.bytes", 0);
       assertThat(retried.get().offset()).isEqualTo(acknowledged);
     }
+  }
+
+  /** A disk of 100 GiB that needs no mount. */
+  private static LogStorage threeQuartersFull(LogStorage files) {
+    Map<String, Object> sizes = Map.of("totalBytes", 100L << 30, "usableBytes", 25L << 30);
+    return (LogStorage) Proxy.newProxyInstance(LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class},
+        (proxy, method, arguments) -> {
+          try {
+            return sizes.getOrDefault(method.getName(), method.invoke(files, arguments));
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+        });
   }
 
   private void start(int nodes, int... withSmallDisks) throws Exception {
@@ -163,7 +182,7 @@ class SmallDisksTest {
             directory,
             nodes,
             Map.of("slow.broker.detection.enable", "false", "offsets.topic.num.partitions", "1"),
-            new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(what), List.of(keepsContext)));
+            new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(what), List.of(keepsContext)).withDisks(storage));
     admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)));
     opened.addAll(List.of(admin, cluster));
     admin.createTopics(List.of(new NewTopic(EVENTS.topic(), Map.of(0, cluster.ids())))).all().get();

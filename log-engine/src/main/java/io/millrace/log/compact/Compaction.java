@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.DiskSpace;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.log.AbortedRecords;
@@ -80,10 +81,11 @@ public final class Compaction {
   private static final int MIN_BUFFER = 4 << 10;
   private static final int MAX_BUFFER = 1 << 20;
 
-  /** Disk space that a cleaning leaves for appends. */
+  /** Disk space that a cleaning leaves for appends, if the directory has no reserve. */
   private static final long FREE_BYTES = 64L << 20;
 
   private final Task task;
+  private final DiskSpace space;
   private final LatestOffsets latest;
   private final AbortedRecords aborted;
 
@@ -113,11 +115,20 @@ public final class Compaction {
   private long recordsKept;
   private long withoutKey;
 
+  /** How much may be written before the free space is measured again. */
+  private long allowedBytes;
+
   public Compaction(Task task, long secret0, long secret1) {
     this(task, secret0, secret1, ReadMemory.unlimited());
   }
 
   public Compaction(Task task, long secret0, long secret1, ReadMemory reads) {
+    this(task, secret0, secret1, reads, new DiskSpace(task.storage().describe()));
+  }
+
+  @Internal
+  public Compaction(Task task, long secret0, long secret1, ReadMemory reads, DiskSpace space) {
+    this.space = space;
     this.memory = reads.expressLease();
     this.task = task;
     List<Segment> segments = task.segments();
@@ -299,7 +310,9 @@ public final class Compaction {
       }
     }
     pieces = within;
-    groupEnds = CompactionRules.groupEnds(within, task.segmentBytes(), MAX_GROUP);
+    // During a shortage, each small group frees the room for the next.
+    long limit = space.isShort() ? space.spareBytes() : space.segmentLimit();
+    groupEnds = CompactionRules.groupEnds(within, (int) Math.min(task.segmentBytes(), limit), MAX_GROUP);
     group = -1;
     phase = Phase.CLEANING;
     nextGroup();
@@ -354,7 +367,9 @@ public final class Compaction {
   private BatchFilter beginGroup() throws IOException {
     CleanedSegment cleaned = null;
     if (!checking) {
-      checkSpace();
+      if (space.reserveBytes() == 0) {
+checkSpace();
+}
       cleaned =
           new CleanedSegment(
               task.storage(),
@@ -377,13 +392,30 @@ public final class Compaction {
             aborted,
             withRecords,
             task.rememberedBatches(),
-            cleaned == null ? batch -> {} : cleaned::write);
+            cleaned == null ? batch -> {} : this::write);
     filter = batchFilter;
     return batchFilter;
   }
 
   private static long saturatedSum(long nowMs, long retentionMs) {
     return retentionMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + retentionMs;
+  }
+
+  /**
+   * A cleaning may use the reserve, because nothing else shrinks a compacted log. The output is
+   * often much smaller than the input, so only the output is compared with the free space.
+   */
+  private void write(RecordBatch batch) throws IOException {
+    allowedBytes -= batch.sizeInBytes();
+    if (allowedBytes < 0 && space.reserveBytes() > 0) {
+      long floor = space.floorOf(DiskSpace.Use.IN_SYNC);
+      long room = task.storage().usableBytes() - writeBuffer.position() - batch.sizeInBytes() - floor;
+      if (room < 0) {
+        throw new IOException("the cleaned segment would leave less than " + floor + " bytes of the disk free");
+      }
+      allowedBytes = Math.min(MAX_BUFFER, room / 2);
+    }
+    Objects.requireNonNull(output).write(batch);
   }
 
   private void checkSpace() throws IOException {

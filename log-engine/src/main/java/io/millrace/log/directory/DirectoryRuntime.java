@@ -1,5 +1,7 @@
 package io.millrace.log.directory;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import io.millrace.log.DiskSpace;
@@ -90,6 +92,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
+  private final Set<Segment> awaitingRemoval = new LinkedHashSet<>();
   private volatile boolean stopped;
 
   /** Ends a shutdown whose last flush failed. */
@@ -334,6 +337,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     offlineReason = reason;
     if (full && spaceWatch != null) {
       spaceWatch.diskIsFull();
+      hurryRemovals();
     }
     flush.stop();
     journal.stop();
@@ -380,8 +384,22 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   @Override
   public void removeLater(Segment segment, long delayMs) {
     journal.noteDeletion();
-    removals.runLater(
-        () -> remove(segment), space.isShort() ? Math.min(delayMs, MAX_CLOSE_DELAY_MS) : delayMs);
+    awaitingRemoval.add(segment);
+    removeAfter(segment, space.isShort() ? Math.min(delayMs, MAX_CLOSE_DELAY_MS) : delayMs);
+  }
+
+  private void hurryRemovals() {
+    awaitingRemoval.forEach(segment -> removeAfter(segment, MAX_CLOSE_DELAY_MS));
+  }
+
+  private void removeAfter(Segment segment, long delayMs) {
+    appendLoop.schedule(
+        () -> {
+          if (awaitingRemoval.remove(segment)) {
+            removals.run(() -> remove(segment));
+          }
+        },
+        TimeUnit.MILLISECONDS.toNanos(delayMs));
   }
 
   private void remove(Segment segment) throws IOException {
@@ -505,8 +523,16 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   @Override
   public void retainUrgently() {
+    if (space.isShort()) {
+      hurryRemovals();
+    }
     retain();
     logs().forEach(SegmentedLog::expireCommitted);
+  }
+
+  @Override
+  public int logCount() {
+    return logs().size();
   }
 
   @Override

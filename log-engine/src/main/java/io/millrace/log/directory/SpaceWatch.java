@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.DiskSpace;
@@ -25,13 +26,16 @@ final class SpaceWatch {
 
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A disk with more free space than this many reserves needs no spare file yet. */
+  // A disk with much room gets its spare file late, so that nodes in tests write none.
   private static final int RESERVES_WITHOUT_SPARE = 20;
+  private static final int TICKS_WITHOUT_SPARE = 600;
 
   /** What the watch needs from its directory. */
   interface Directory {
 
     boolean isInService();
+
+    int logCount();
 
     /** The appended bytes that the file system has not seen yet. */
     long unwrittenBytes();
@@ -53,6 +57,7 @@ final class SpaceWatch {
   private boolean measuring;
   private long measureAtBytes;
   private boolean wasShort;
+  private long ticks;
 
   /** The size that the spare file is known to have. Only the flush loop uses it. */
   private long spareBytes;
@@ -95,6 +100,7 @@ final class SpaceWatch {
   private void tick() {
     if (directory.isInService()) {
       appendLoop.schedule(this::tick, INTERVAL_NANOS);
+      ticks++;
       measure();
       if (space.takeRetentionRequest() || space.isShort()) {
         directory.retainUrgently();
@@ -108,33 +114,40 @@ final class SpaceWatch {
     }
     long appended = space.appendedBytes();
     long unwritten = directory.unwrittenBytes();
+    boolean isLongLived = ticks > TICKS_WITHOUT_SPARE;
     measuring =
         flushLoop.tryExecute(
             () -> {
               Sizes sizes = readSizes();
               appendLoop.schedule(() -> apply(sizes, appended, unwritten), 0); // is never rejected
-              keepSpare(sizes);
+              if (sizes != null && directory.isInService()) {
+keepSpare(sizes, isLongLived);
+}
             });
   }
 
-  /** Waits for the disk. */
-  private Sizes readSizes() {
+  /** Waits for the disk. Null if the file system does not answer. */
+  private @Nullable Sizes readSizes() {
     try {
       return new Sizes(storage.totalBytes(), storage.usableBytes());
     } catch (IOException e) {
       LOG.debug("cannot read the size of the file system path={}", storage.describe(), e);
-      return new Sizes(0, Long.MAX_VALUE);
+      return null;
     }
   }
 
-  private void apply(Sizes sizes, long appendedBefore, long unwritten) {
+  private void apply(@Nullable Sizes sizes, long appendedBefore, long unwritten) {
     measuring = false;
-    space.measured(setting.getAsLong(), sizes.total, sizes.usable - unwritten, appendedBefore);
+    if (sizes == null) {
+      measureAtBytes = Long.MAX_VALUE; // the estimate stands until the next tick
+      return;
+    }
+    space.measured(setting.getAsLong(), sizes.total, sizes.usable - unwritten, appendedBefore, directory.logCount());
     long reserve = space.reserveBytes();
     long room = Math.max(space.freeBytes() - reserve, reserve / 4);
     measureAtBytes = reserve == 0 ? Long.MAX_VALUE : space.appendedBytes() + room / 4;
     // A commit takes a whole block of the journal, so offset commits would soon use up the reserve.
-    journal.limit(space.segmentLimit(), space.isShort());
+    journal.limit(space.fileLimit(), space.isShort());
     if (space.isShort() && !wasShort) {
       LOG.warn(
           "refusing producers, because the disk has reached its reserve. Lower the retention of"
@@ -150,16 +163,14 @@ final class SpaceWatch {
   }
 
   /** On the flush loop. */
-  private void keepSpare(Sizes sizes) {
+  private void keepSpare(Sizes sizes, boolean isLongLived) {
     long wanted = space.spareBytes();
-    if (!directory.isInService()) {
-      return;
-    }
+    
     if (sizes.usable < space.minimumBytes()) {
       releaseSpare();
     } else if (spareBytes < wanted
-        && sizes.usable - wanted >= space.resumeBytes()
-        && sizes.usable / RESERVES_WITHOUT_SPARE <= space.reserveBytes()
+        && sizes.usable >= 4 * wanted
+ && (isLongLived || sizes.usable / RESERVES_WITHOUT_SPARE <= space.reserveBytes())
         && SpareFile.growTo(storage, wanted)) {
       spareBytes = wanted;
     }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import org.apache.ratis.util.StringUtils;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.nio.file.StandardOpenOption;
@@ -154,7 +155,7 @@ final class SnapshotFiles {
   /** After a failed write, Ratis would leave an empty file, and the snapshot would seem damaged. */
   private static MD5Hash writeChecksum(File snapshot) throws IOException {
     MD5Hash checksum = MD5FileUtil.computeMd5ForFile(snapshot);
-    String line = HexFormat.of().formatHex(checksum.getDigest()) + " *" + snapshot.getName() + "\n";
+    String line = StringUtils.bytes2HexString(checksum.getDigest()) + " *" + snapshot.getName() + "\n";
     DurableFiles.replace(
         MD5FileUtil.getDigestFileForFile(snapshot).toPath(), line.getBytes(StandardCharsets.UTF_8));
     return checksum;
