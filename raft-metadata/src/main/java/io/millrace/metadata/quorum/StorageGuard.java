@@ -120,6 +120,11 @@ final class StorageGuard {
     if (RaftMetaFiles.shouldDropConfiguration(configuration, configurations, end, members)) {
       unneeded.add(configuration);
     }
+    if (!log.isEmpty() && log.get(log.size() - 1).last() < snapshotIndex) {
+      // The voter has stopped before it dropped the log that a snapshot of the leader replaces.
+      // Ratis would vote as if the voter had only that log.
+      abandon(log, unneeded);
+    }
     for (Path damaged : damagedSnapshots) {
       moveAway(damaged);
       Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(damaged.toFile()).toPath());
@@ -241,7 +246,7 @@ final class StorageGuard {
 
   private void moveAway(Path file) throws IOException {
     LOG.warn(
-        "Moving a file away that is damaged or comes before damage. The other files of the metadata"
+        "Moving a file away that is damaged or out of date. The other files of the metadata"
             + " log have its contents, file={} movedTo={}",
         file,
         savedDirectory);

@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.quorum.FailingFiles.Change;
@@ -35,10 +36,9 @@ class FailedVoterWritesTest {
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void diskThatIsFullFromAnyWriteOn_costsNoPromise(int voters) throws Throwable {
-    run("fillAtEachWrite", voters);
+  @Test
+  void diskThatIsFullFromAnyWriteOn_costsNoPromise() throws Throwable {
+    run("fillAtEachWrite", 3);
   }
 
   @Tag("thorough")

@@ -188,6 +188,13 @@ final class VoterScript {
     if (running != null) {
       TestVoters.await("the stop", running.stop()::isDone);
       running = null;
+      // A snapshot that is being written outlasts the stop.
+      for (Thread thread : Thread.getAllStackTraces().keySet()) {
+        if (thread.getName().startsWith("metadata-snapshot")
+            && getClass().getClassLoader().equals(thread.getContextClassLoader())) {
+          TestVoters.await("the end of the snapshot", () -> !thread.isAlive());
+        }
+      }
     }
   }
 
