@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 
@@ -38,7 +40,7 @@ public final class DiskSpace {
   private volatile long reserveBytes;
   private volatile long segmentLimit = Long.MAX_VALUE;
   private volatile boolean isShort;
-  private volatile boolean retentionRequested;
+  private final Set<TopicPartitionId> retentionRequests = ConcurrentHashMap.newKeySet();
 
   // Only the append loop uses these.
   private long fileLimit = Long.MAX_VALUE;
@@ -94,17 +96,17 @@ public final class DiskSpace {
     return isShort;
   }
 
-  /** Asks for an early retention check, because a follower of a log here is short of space. */
-  public void requestRetention() {
-    retentionRequested = true;
+  /** Asks for an early retention check, because a follower of this log is short of space. */
+  public void requestRetention(TopicPartitionId log) {
+    retentionRequests.add(log);
   }
 
   // ---- the append loop
 
-  /** Whether {@link #requestRetention} was called since the last call of this method. */
-  public boolean takeRetentionRequest() {
-    boolean requested = retentionRequested;
-    retentionRequested = false; // a request that is lost here comes again with the next fetch
+  /** The logs that {@link #requestRetention} has named since the last call. */
+  public Set<TopicPartitionId> takeRetentionRequests() {
+    Set<TopicPartitionId> requested = Set.copyOf(retentionRequests);
+    retentionRequests.removeAll(requested);
     return requested;
   }
 

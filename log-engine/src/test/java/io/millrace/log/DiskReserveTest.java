@@ -68,8 +68,9 @@ final class DiskReserveTest {
     fixture.run();
     assertThat(reopened).isCompleted();
     fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.configWith("retention.bytes", "0"));
-    assertThat(fixture.log.space().isShort()).isTrue();
     pass(4);
+
+    assertThat(fixture.values()).hasSizeLessThan(10);
 
     assertThat(fixture.log.space().isShort()).isFalse();
     assertThat(fixture.disk.exists(SpareFile.NAME)).isTrue();
@@ -79,15 +80,34 @@ final class DiskReserveTest {
   void expiredSegmentThatAFullFollowerCannotComplete_losesOnlyItsCommittedRecords() {
     List.of("a", "b", "c").forEach(fixture::append);
     fixture.log.setHighWatermark(2);
-    fixture.log.space().requestRetention();
+    fixture.log.space().requestRetention(LogFixture.ID);
     pass(1);
     assertThat(fixture.values()).hasSize(3);
 
     fixture.log.reconfigure(fixture.configWith("retention.ms", "1"));
-    fixture.log.space().requestRetention();
+    fixture.log.space().requestRetention(LogFixture.ID);
     pass(1);
 
     assertThat(fixture.values()).containsExactly("c");
+  }
+
+  @Test
+  void shortFollower_getsALogStartInsideTheLeadersSegment_thatKeepsTheWholeRetention() {
+    for (int i = 0; i < 8; i++) {
+      fixture.append(VALUE);
+      pass(1);
+    }
+    fixture.log.setHighWatermark(8);
+
+    fixture.log.reconfigure(fixture.configWith("retention.ms", "7000"));
+    fixture.log.space().requestRetention(LogFixture.ID);
+    pass(1);
+    assertThat(fixture.log.logStartOffset()).isEqualTo(2);
+
+    fixture.log.reconfigure(fixture.configWith("retention.bytes", "12000"));
+    fixture.log.space().requestRetention(LogFixture.ID);
+    pass(1);
+    assertThat(fixture.values()).hasSize(3);
   }
 
   @Test

@@ -463,7 +463,7 @@ public final class ReplicatedPartition {
     } else {
       replica.noteShortage(
           new ReplicaProgress.Shortage(shortDirectory, context.clock().monotonicNanos()));
-      log.space().requestRetention(); // the follower takes its log start from this leader
+      log.space().requestRetention(id); // the follower takes its log start from this leader
     }
   }
 

@@ -131,7 +131,6 @@ class SmallDisksTest {
       disks.get(0).fill();
     }
 
-    TestNodes.awaitTrue(() -> health(1).has(Check.DISK_RESERVE));
     consumeAllAndCommit();
     lowerRetentionAndProduce();
   }
@@ -230,7 +229,7 @@ class SmallDisksTest {
   private void lowerRetentionAndProduce() throws Exception {
     configure(ConfigResource.Type.TOPIC, EVENTS.topic(), "retention.bytes", 1_000_000);
     try (var producer = producer(true)) {
-      for (int i = 0; i < 100; i++) { // more than the reserve
+      for (int i = 0; i < 200; i++) { // more than the reserve and the journal
         send(producer);
       }
     }

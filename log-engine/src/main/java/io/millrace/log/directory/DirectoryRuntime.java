@@ -522,12 +522,16 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   }
 
   @Override
-  public void retainUrgently() {
+  public void retainUrgently(Set<TopicPartitionId> withShortFollowers) {
     if (space.isShort()) {
       hurryRemovals();
     }
     retain();
-    logs().forEach(SegmentedLog::expireCommitted);
+    for (SegmentedLog log : logs()) {
+if (withShortFollowers.contains(log.id())) {
+log.retainWithinSegment(clock.earliestMillis());
+}
+}
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.TopicPartitionId;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -41,7 +43,7 @@ final class SpaceWatch {
     long unwrittenBytes();
 
     /** Applies the retention ahead of its schedule. */
-    void retainUrgently();
+    void retainUrgently(Set<TopicPartitionId> withShortFollowers);
   }
 
   private record Sizes(long total, long usable) {}
@@ -102,8 +104,9 @@ final class SpaceWatch {
       appendLoop.schedule(this::tick, INTERVAL_NANOS);
       ticks++;
       measure();
-      if (space.takeRetentionRequest() || space.isShort()) {
-        directory.retainUrgently();
+      Set<TopicPartitionId> requested = space.takeRetentionRequests();
+      if (!requested.isEmpty() || space.isShort()) {
+        directory.retainUrgently(requested);
       }
     }
   }

@@ -315,20 +315,35 @@ final class LogTrimmer {
   }
 
   /**
-   * Gives up the committed part of the oldest segment, if the whole segment is past the retention.
-   * A follower without space cannot copy the rest, so the segment would never be committed and
-   * removed. The new log start lets that follower free its disk.
+   * Applies the retention inside the oldest segment, for a follower that is short of space. That
+   * segment may be larger than the follower's disk, or end with records that the follower cannot
+   * copy, so the follower cannot wait until the whole segment goes.
    */
-  void expireCommitted() throws IOException {
-    Segment oldest = state.segments.first();
-    long bytesAfter = state.segments.sizeInBytes() - oldest.endPosition();
-    if (!state.config.tier().enabled()
-        && !isCommitted(oldest)
-        && state.offsets.highWatermarkAcquire() <= state.flushedEnd
-        && isPastRetention(oldest, bytesAfter, state.clock.earliestMillis())
-        && oldest.maxTimestamp() >= 0) { // the age of a file ignores records that are in memory
-      advanceLogStart(state.offsets.highWatermarkAcquire());
+  void retainWithinSegment(long nowMs) throws IOException {
+    LogConfig config = state.config;
+    if (followsLeader || !config.delete() || config.tier().enabled()) {
+      return;
     }
+    Segment oldest = state.segments.first();
+    long bySize = 0;
+    long byTime = 0;
+    try {
+      if (config.retentionBytes() >= 0) {
+        bySize = oldest.offsetAfterBytes(state.segments.sizeInBytes() - config.retentionBytes());
+      }
+      if (config.retentionMs() >= 0 && nowMs > config.retentionMs()) {
+        byTime = oldest.offsetAfterOlder(nowMs - config.retentionMs());
+      }
+    } catch (DamagedSegmentException e) {
+      log.suspect(e.offset());
+    } catch (TooManyOpenFilesException e) {
+      return; // the follower asks again
+    }
+    long start =
+        Math.max(
+            config.hold().againstSize() ? Math.min(bySize, state.unfinishedFrom) : bySize,
+            config.hold().againstTime() ? Math.min(byTime, state.unfinishedFrom) : byTime);
+    advanceLogStart(Math.min(start, state.flushedEnd));
   }
 
   private boolean isExpired(Segment segment, LogConfig config, long nowMs) throws IOException {
@@ -560,19 +575,14 @@ final class LogTrimmer {
           && (segment.nextOffset() <= state.offsets.logStartAcquire()
               || isSurplusCopy(segment, bytesAfter, nowMs));
     }
-    return isCommitted(segment)
-        && (segment.nextOffset() <= state.offsets.logStartAcquire()
-            || isPastRetention(segment, bytesAfter, nowMs));
-  }
-
-  private boolean isPastRetention(Segment segment, long bytesAfter, long nowMs) throws IOException {
-    LogConfig config = state.config;
     boolean tooMuch =
         config.delete()
             && config.retentionBytes() >= 0
             && bytesAfter >= config.retentionBytes()
             && !(config.hold().againstSize() && isUnfinished(segment));
-    return !followsLeader && (tooMuch || isExpired(segment, config, nowMs));
+    return isCommitted(segment)
+        && (segment.nextOffset() <= state.offsets.logStartAcquire()
+            || (!followsLeader && (tooMuch || isExpired(segment, config, nowMs))));
   }
 
   /**

@@ -569,12 +569,12 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
-  /** See {@link LogTrimmer#expireCommitted}. */
+  /** See {@link LogTrimmer#retainWithinSegment}. */
   @Internal
-  public void expireCommitted() {
+  public void retainWithinSegment(long nowMs) {
     synchronized (state.retentionLock) {
       if (state.isConfigured) {
-        whileServing(trimmer::expireCommitted);
+        whileServing(() -> trimmer.retainWithinSegment(nowMs));
       }
     }
   }

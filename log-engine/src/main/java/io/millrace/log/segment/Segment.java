@@ -313,6 +313,22 @@ public final class Segment {
     index().pages().load(from, Math.min(to, endPosition()));
   }
 
+  /** The offset of an indexed batch that has at most this many bytes before it. */
+  @Internal
+  public long offsetAfterBytes(long bytes) throws IOException {
+    return baseOffset() + indexed(Key.POSITION, bytes).relativeOffset();
+  }
+
+  /** An offset before which all records are older than a time; the base offset if that is unknown. */
+  @Internal
+  public long offsetAfterOlder(long timestamp) throws IOException {
+    if (maxTimestamp() >= 0 && maxTimestamp() < timestamp) {
+      return nextOffset();
+    }
+    Entry last = indexed(Key.TIMESTAMP, timestamp - 1);
+    return baseOffset() + (last.maxTimestampBefore() < 0 ? 0 : last.relativeOffset());
+  }
+
   private Entry indexed(Key key, long atMost) throws IOException {
     return index().floor(key, atMost, file());
   }
