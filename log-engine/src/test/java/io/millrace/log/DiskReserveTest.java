@@ -60,6 +60,7 @@ final class DiskReserveTest {
       fixture.append(VALUE);
     }
     fixture.commitAndCheckpoint();
+    fixture.stopAndReopen(); // empties the journal, which would otherwise make room
     leaveFree(0);
     fixture.append(VALUE);
     assertThat(fixture.manager.directories()).allMatch(DirectoryStatus::hasRoomAgain);
