@@ -39,8 +39,25 @@ public record DirectoryStatus(
   }
 
   /** A directory without a reserve. */
-  public DirectoryStatus(String path, String offlineReason, boolean full, long totalBytes, long usableBytes, int scrubPercent, List<PartitionLog> logs, List<PartitionLog> copies) {
-    this(path, offlineReason, full, totalBytes, usableBytes, scrubPercent, logs, copies, new DiskSpace(path));
+  public DirectoryStatus(
+      String path,
+      String offlineReason,
+      boolean full,
+      long totalBytes,
+      long usableBytes,
+      int scrubPercent,
+      List<PartitionLog> logs,
+      List<PartitionLog> copies) {
+    this(
+        path,
+        offlineReason,
+        full,
+        totalBytes,
+        usableBytes,
+        scrubPercent,
+        logs,
+        copies,
+        new DiskSpace(path));
   }
 
   public boolean isOnline() {

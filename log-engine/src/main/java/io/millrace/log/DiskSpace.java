@@ -1,9 +1,9 @@
 package io.millrace.log;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * How much room a log directory has, and who may use that room. The last bytes of a disk are a
@@ -146,13 +146,15 @@ public final class DiskSpace {
    * @param appendedBefore {@link #appendedBytes} when the measurement began
    * @param logs how many logs share the directory
    */
-  public void measured(long setting, long totalBytes, long usableBytes, long appendedBefore, int logs) {
+  public void measured(
+      long setting, long totalBytes, long usableBytes, long appendedBefore, int logs) {
     long automatic = Math.min(MAX_AUTOMATIC_RESERVE, totalBytes / AUTOMATIC_RESERVES_PER_DISK);
     long reserve = setting < 0 ? automatic : Math.min(setting, totalBytes / 2);
     reserveBytes = reserve;
     fileLimit =
         reserve == 0 ? Long.MAX_VALUE : Math.max(MIN_FILE_LIMIT, totalBytes / MIN_FILES_PER_DISK);
-    // Active segments should take at most a quarter of the disk, but not at the price of tiny files.
+    // Active segments should take at most a quarter of the disk, but not at the price of tiny
+    // files.
     long share = Math.max(totalBytes / 4 / Math.max(1, logs), automatic / 4);
     segmentLimit = reserve == 0 ? fileLimit : Math.min(fileLimit, Math.max(MIN_FILE_LIMIT, share));
     freeBytes = usableBytes - COPIES * (appendedBytes - appendedBefore);

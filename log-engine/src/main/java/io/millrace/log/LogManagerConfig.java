@@ -1,11 +1,11 @@
 package io.millrace.log;
 
-import java.util.function.LongSupplier;
 import io.millrace.api.Internal;
-import org.jspecify.annotations.Nullable;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.memory.MemoryShare;
 import io.millrace.protocol.record.ReadMemory;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's settings for its logs.
@@ -58,8 +58,27 @@ public record LogManagerConfig(
   }
 
   /** Settings without a reserve. */
-  public LogManagerConfig(LogConfig defaults, long tailCacheBytes, ProducerExpiration producers, long retentionCheckIntervalMs, long checkpointIntervalMs, CleanerConfig cleaner, long scrubBytesPerSecond, JournalConfig journal, ReadMemory reads) {
-    this(defaults, tailCacheBytes, producers, retentionCheckIntervalMs, checkpointIntervalMs, cleaner, scrubBytesPerSecond, journal, reads, null);
+  public LogManagerConfig(
+      LogConfig defaults,
+      long tailCacheBytes,
+      ProducerExpiration producers,
+      long retentionCheckIntervalMs,
+      long checkpointIntervalMs,
+      CleanerConfig cleaner,
+      long scrubBytesPerSecond,
+      JournalConfig journal,
+      ReadMemory reads) {
+    this(
+        defaults,
+        tailCacheBytes,
+        producers,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        cleaner,
+        scrubBytesPerSecond,
+        journal,
+        reads,
+        null);
   }
 
   /** Settings without a limit on the memory for reads. */
@@ -129,7 +148,9 @@ public record LogManagerConfig(
         checkpointIntervalMs,
         cleaner,
         scrubBytesPerSecond,
-        other, reads, reserveBytes);
+        other,
+        reads,
+        reserveBytes);
   }
 
   public LogManagerConfig withReads(ReadMemory other) {
@@ -141,11 +162,23 @@ public record LogManagerConfig(
         checkpointIntervalMs,
         cleaner,
         scrubBytesPerSecond,
-        journal, other, reserveBytes);
+        journal,
+        other,
+        reserveBytes);
   }
 
   @Internal
   public LogManagerConfig withReserve(LongSupplier bytes) {
-    return new LogManagerConfig(defaults, tailCacheBytes, producers, retentionCheckIntervalMs, checkpointIntervalMs, cleaner, scrubBytesPerSecond, journal, reads, bytes);
+    return new LogManagerConfig(
+        defaults,
+        tailCacheBytes,
+        producers,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        cleaner,
+        scrubBytesPerSecond,
+        journal,
+        reads,
+        bytes);
   }
 }

@@ -15,7 +15,8 @@ final class DiskReserveTest {
   private static final int RESERVE = DISK_BYTES / 20;
   private static final String VALUE = "x".repeat(5_000);
 
-  private final LogFixture fixture = new LogFixture(JournalConfig.DEFAULT, "segment.bytes", "50000");
+  private final LogFixture fixture =
+      new LogFixture(JournalConfig.DEFAULT, "segment.bytes", "50000");
 
   DiskReserveTest() {
     fixture.disk.limitBytes(DISK_BYTES);
@@ -68,7 +69,8 @@ final class DiskReserveTest {
     var reopened = fixture.manager.reopen("disk-a");
     fixture.run();
     assertThat(reopened).isCompleted();
-    fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.configWith("retention.bytes", "0"));
+    fixture.log =
+        fixture.manager.getOrCreate(LogFixture.ID, fixture.configWith("retention.bytes", "0"));
     pass(4);
 
     assertThat(fixture.values()).hasSizeLessThan(10);
@@ -140,7 +142,8 @@ final class DiskReserveTest {
 
   @Test
   void compaction_endsAShortage_althoughItsInputIsLargerThanTheFreeSpace() {
-    fixture.log.reconfigure(fixture.configWith("cleanup.policy", "compact", "segment.bytes", "300000"));
+    fixture.log.reconfigure(
+        fixture.configWith("cleanup.policy", "compact", "segment.bytes", "300000"));
     while (!fixture.log.space().isShort()) {
       CompactedLog.put(fixture, "key", VALUE);
     }

@@ -45,7 +45,9 @@ final class FullAtEachWriteTest {
       }
       fixture.run();
       boolean wasFull = changesLeft < 0;
-      assertThat(fixture.manager.directories()).as("step %d", step).allMatch(one -> one.isOnline() || one.full());
+      assertThat(fixture.manager.directories())
+          .as("step %d", step)
+          .allMatch(one -> one.isOnline() || one.full());
 
       changesLeft = Long.MAX_VALUE;
       if (losesPower) {
@@ -62,7 +64,16 @@ final class FullAtEachWriteTest {
       }
     }
     assertThat(String.join(" ", failedFiles))
-        .contains("journal.", ".log", ".index", ".snapshot", ".cleaned", "leader-epoch", "offsets-checkpoint", "partition.metadata", ".clean-shutdown");
+        .contains(
+            "journal.",
+            ".log",
+            ".index",
+            ".snapshot",
+            ".cleaned",
+            "leader-epoch",
+            "offsets-checkpoint",
+            "partition.metadata",
+            ".clean-shutdown");
   }
 
   private void live(LogFixture fixture) {
@@ -95,7 +106,8 @@ final class FullAtEachWriteTest {
 
   private static void put(LogFixture fixture, String keyAndValue) {
     byte[] bytes = keyAndValue.getBytes(StandardCharsets.UTF_8);
-    fixture.append(new RecordBatchBuilder(1024).append(fixture.clock.wallMillis(), bytes, bytes).build());
+    fixture.append(
+        new RecordBatchBuilder(1024).append(fixture.clock.wallMillis(), bytes, bytes).build());
   }
 
   private <T> T filling(Class<T> type, T target, String path) {
@@ -114,7 +126,9 @@ final class FullAtEachWriteTest {
           }
           try {
             Object result = method.invoke(target, arguments);
-            return result instanceof LogFile file ? filling(LogFile.class, file, (String) arguments[0]) : result;
+            return result instanceof LogFile file
+                ? filling(LogFile.class, file, (String) arguments[0])
+                : result;
           } catch (InvocationTargetException e) {
             throw e.getTargetException();
           }
@@ -122,10 +136,12 @@ final class FullAtEachWriteTest {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  private static boolean needsSpace(Object target, String method, Object[] arguments) throws IOException {
+  private static boolean needsSpace(Object target, String method, Object[] arguments)
+      throws IOException {
     return switch (method) {
       case "write", "rename", "createDirectory" -> true;
-      case "open", "openCached" -> (boolean) arguments[1] && !((LogStorage) target).exists((String) arguments[0]);
+      case "open", "openCached" ->
+          (boolean) arguments[1] && !((LogStorage) target).exists((String) arguments[0]);
       default -> false;
     };
   }

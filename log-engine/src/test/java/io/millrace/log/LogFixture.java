@@ -1,6 +1,5 @@
 package io.millrace.log;
 
-import io.millrace.log.storage.LogStorage;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.ShiftedClock;
@@ -9,6 +8,7 @@ import io.millrace.config.TopicValues;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
 import java.util.ArrayList;

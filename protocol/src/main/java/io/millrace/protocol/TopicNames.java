@@ -1,7 +1,7 @@
 package io.millrace.protocol;
 
-import java.util.Set;
 import io.millrace.api.Internal;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,8 @@ public final class TopicNames {
 
   /** Kafka's three, and that of the schema registry. */
   private static final Set<String> INTERNAL =
-      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__schema_registry");
+      Set.of(
+          "__consumer_offsets", "__transaction_state", "__share_group_state", "__schema_registry");
 
   private TopicNames() {}
 

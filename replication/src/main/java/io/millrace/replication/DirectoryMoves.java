@@ -1,12 +1,12 @@
 package io.millrace.replication;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.AppendResult;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogManager;

@@ -1,11 +1,11 @@
 package io.millrace.replication;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.AppendResult;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
@@ -76,7 +76,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** Whether this replica has nothing to replace the leader's damaged records at its log end. */
   private volatile boolean lacksOwnCopy;
 
-  /** The size of the fetched records that the disk had no room for; 0 unless this role is paused. */
+  /**
+   * The size of the fetched records that the disk had no room for; 0 unless this role is paused.
+   */
   private volatile int waitingBytes;
 
   private @Nullable Listener waiting;

@@ -1,10 +1,10 @@
 package io.millrace.replication;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.AppendResult;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.MetadataImage;
@@ -266,13 +266,20 @@ final class LeaderPartition implements PartitionRole {
 
   /** Dead letters may use a part of the reserve, because their queue cannot shrink otherwise. */
   void appendDeadLetters(
-      MemoryRecords records, short acks, long deadlineNanos, CompletableFuture<ProduceResult> done) {
+      MemoryRecords records,
+      short acks,
+      long deadlineNanos,
+      CompletableFuture<ProduceResult> done) {
     boolean fits = log.space().hasRoom(DiskSpace.Use.BACKLOG, records.sizeInBytes());
     append(records, acks, deadlineNanos, fits, done);
   }
 
   private void append(
-      MemoryRecords records, short acks, long deadlineNanos, boolean mayUseReserve, CompletableFuture<ProduceResult> done) {
+      MemoryRecords records,
+      short acks,
+      long deadlineNanos,
+      boolean mayUseReserve,
+      CompletableFuture<ProduceResult> done) {
     assert loop.owns("append");
     if (!admitsClients(done)) {
       return;

@@ -64,7 +64,10 @@ final class ReserveRule {
   private static @Nullable String unlessInternal(PartitionLog log, String directory, int broker) {
     return TopicNames.isInternal(log.id().topic())
         ? null
-        : "the disk of " + directory + " on broker " + broker
+        : "the disk of "
+            + directory
+            + " on broker "
+            + broker
             + " is full except for its reserve (log.disk.reserve.bytes); lower the retention of"
             + " large topics or add space, and writes resume";
   }

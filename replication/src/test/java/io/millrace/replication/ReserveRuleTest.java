@@ -65,7 +65,8 @@ class ReserveRuleTest {
     node.state(1, 0, 0, 1, 2, 3);
     setFree(RESERVE - 1);
 
-    var marker = node.partition.endTransaction(new TransactionMarker(7, (short) 0, false, 0, false), 1_000);
+    var marker =
+        node.partition.endTransaction(new TransactionMarker(7, (short) 0, false, 0, false), 1_000);
     var letter = node.partition.appendDeadLetters(Batches.of(1, "a"), (short) 1, 1_000);
     node.runAll();
     node.fetch(2, 2, 0, 0);
@@ -121,7 +122,10 @@ class ReserveRuleTest {
   }
 
   private ProduceResult produce(int sequence) {
-    var batch = new RecordBatchBuilder(1024).producerState(7, (short) 0, sequence).append(1, new byte[1], new byte[1]);
+    var batch =
+        new RecordBatchBuilder(1024)
+            .producerState(7, (short) 0, sequence)
+            .append(1, new byte[1], new byte[1]);
     var answer = node.partition.append(batch.build(), (short) 1, 1_000, -1);
     node.runAll();
     assertThat(answer).isDone();

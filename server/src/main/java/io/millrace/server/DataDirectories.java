@@ -1,8 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.log.LogDirectory;
 import io.millrace.log.storage.FileLogStorage;
 import io.millrace.log.storage.SpareFile;
-import io.millrace.log.LogDirectory;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.CheckedText;
 import io.millrace.storage.DurableFiles;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.server.health.DiskHistory;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
@@ -10,6 +9,7 @@ import io.millrace.server.config.HealthConfig;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.health.BacklogFindings;
 import io.millrace.server.health.DescribeHealthHandler;
+import io.millrace.server.health.DiskHistory;
 import io.millrace.server.health.HealthMonitor;
 import io.millrace.server.health.JmxPortFindings;
 import io.millrace.server.health.LogFindings;

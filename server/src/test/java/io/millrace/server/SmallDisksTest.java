@@ -1,15 +1,14 @@
 package io.millrace.server;
 
-import java.util.function.UnaryOperator;
-import io.millrace.log.storage.LogStorage;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
 import io.millrace.health.HealthReport;
+import io.millrace.log.storage.LogStorage;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.health.HealthMonitor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -154,14 +154,17 @@ class SmallDisksTest {
   /** A disk of 100 GiB that needs no mount. */
   private static LogStorage threeQuartersFull(LogStorage files) {
     Map<String, Object> sizes = Map.of("totalBytes", 100L << 30, "usableBytes", 25L << 30);
-    return (LogStorage) Proxy.newProxyInstance(LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class},
-        (proxy, method, arguments) -> {
-          try {
-            return sizes.getOrDefault(method.getName(), method.invoke(files, arguments));
-          } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-          }
-        });
+    return (LogStorage)
+        Proxy.newProxyInstance(
+            LogStorage.class.getClassLoader(),
+            new Class<?>[] {LogStorage.class},
+            (proxy, method, arguments) -> {
+              try {
+                return sizes.getOrDefault(method.getName(), method.invoke(files, arguments));
+              } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+              }
+            });
   }
 
   private void start(int nodes, int... withSmallDisks) throws Exception {
@@ -181,7 +184,8 @@ class SmallDisksTest {
             directory,
             nodes,
             Map.of("slow.broker.detection.enable", "false", "offsets.topic.num.partitions", "1"),
-            new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(what), List.of(keepsContext)).withDisks(storage));
+            new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(what), List.of(keepsContext))
+                .withDisks(storage));
     admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)));
     opened.addAll(List.of(admin, cluster));
     admin.createTopics(List.of(new NewTopic(EVENTS.topic(), Map.of(0, cluster.ids())))).all().get();
@@ -198,12 +202,16 @@ class SmallDisksTest {
       }
       throw new AssertionError("nothing was refused");
     } catch (ExecutionException e) {
-      assertThat(e).cause().isInstanceOf(KafkaStorageException.class).hasMessageContaining("reserve");
+      assertThat(e)
+          .cause()
+          .isInstanceOf(KafkaStorageException.class)
+          .hasMessageContaining("reserve");
       return e.toString();
     }
   }
 
-  private void send(KafkaProducer<byte[], byte[]> producer) throws ExecutionException, InterruptedException {
+  private void send(KafkaProducer<byte[], byte[]> producer)
+      throws ExecutionException, InterruptedException {
     byte[] value = ByteBuffer.allocate(RECORD_BYTES).putInt(acknowledged).array();
     producer.send(new ProducerRecord<>(EVENTS.topic(), value)).get();
     acknowledged++;
@@ -211,14 +219,17 @@ class SmallDisksTest {
 
   private void consumeAllAndCommit() {
     Map<String, Object> settings = Map.of("bootstrap.servers", cluster.address(1), "group.id", "g");
-    try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    try (var consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(List.of(EVENTS));
       consumer.seekToBeginning(List.of(EVENTS));
       assertThat(consumer.endOffsets(List.of(EVENTS))).containsEntry(EVENTS, (long) acknowledged);
       List<Integer> read = new ArrayList<>();
       TestNodes.awaitTrue(
           () -> {
-            consumer.poll(Duration.ofMillis(100)).forEach(one -> read.add(ByteBuffer.wrap(one.value()).getInt()));
+            consumer
+                .poll(Duration.ofMillis(100))
+                .forEach(one -> read.add(ByteBuffer.wrap(one.value()).getInt()));
             return consumer.position(EVENTS) == acknowledged;
           });
       assertThat(read).isEqualTo(IntStream.range(0, acknowledged).boxed().toList());
@@ -235,19 +246,29 @@ class SmallDisksTest {
     }
   }
 
-  private void configure(ConfigResource.Type type, String name, String key, long value) throws Exception {
-    var change = new AlterConfigOp(new ConfigEntry(key, Long.toString(value)), AlterConfigOp.OpType.SET);
-    admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change))).all().get();
+  private void configure(ConfigResource.Type type, String name, String key, long value)
+      throws Exception {
+    var change =
+        new AlterConfigOp(new ConfigEntry(key, Long.toString(value)), AlterConfigOp.OpType.SET);
+    admin
+        .incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change)))
+        .all()
+        .get();
   }
 
   private KafkaProducer<byte[], byte[]> producer(boolean retries) {
     return new KafkaProducer<>(
         Map.of(
-            "bootstrap.servers", cluster.address(1),
-            "linger.ms", 0,
-            "delivery.timeout.ms", 45_000, // less than the usual delay of deletions
-            "enable.idempotence", retries,
-            "retries", retries ? Integer.MAX_VALUE : 0),
+            "bootstrap.servers",
+            cluster.address(1),
+            "linger.ms",
+            0,
+            "delivery.timeout.ms",
+            45_000, // less than the usual delay of deletions
+            "enable.idempotence",
+            retries,
+            "retries",
+            retries ? Integer.MAX_VALUE : 0),
         new ByteArraySerializer(),
         new ByteArraySerializer());
   }

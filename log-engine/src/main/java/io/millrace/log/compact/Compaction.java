@@ -1,10 +1,10 @@
 package io.millrace.log.compact;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.log.AbortedRecords;
 import io.millrace.log.AbortedTransaction;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.compact.CompactionRules.Piece;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.LogStorage;
@@ -312,7 +312,8 @@ public final class Compaction {
     pieces = within;
     // During a shortage, each small group frees the room for the next.
     long limit = space.isShort() ? space.spareBytes() : space.segmentLimit();
-    groupEnds = CompactionRules.groupEnds(within, (int) Math.min(task.segmentBytes(), limit), MAX_GROUP);
+    groupEnds =
+        CompactionRules.groupEnds(within, Math.min(task.segmentBytes(), limit), MAX_GROUP);
     group = -1;
     phase = Phase.CLEANING;
     nextGroup();
@@ -368,8 +369,8 @@ public final class Compaction {
     CleanedSegment cleaned = null;
     if (!checking) {
       if (space.reserveBytes() == 0) {
-checkSpace();
-}
+        checkSpace();
+      }
       cleaned =
           new CleanedSegment(
               task.storage(),
@@ -409,9 +410,11 @@ checkSpace();
     allowedBytes -= batch.sizeInBytes();
     if (allowedBytes < 0 && space.reserveBytes() > 0) {
       long floor = space.floorOf(DiskSpace.Use.IN_SYNC);
-      long room = task.storage().usableBytes() - writeBuffer.position() - batch.sizeInBytes() - floor;
+      long room =
+          task.storage().usableBytes() - writeBuffer.position() - batch.sizeInBytes() - floor;
       if (room < 0) {
-        throw new IOException("the cleaned segment would leave less than " + floor + " bytes of the disk free");
+        throw new IOException(
+            "the cleaned segment would leave less than " + floor + " bytes of the disk free");
       }
       allowedBytes = Math.min(MAX_BUFFER, room / 2);
     }

@@ -196,7 +196,12 @@ final class CleanerWorker {
               input.expiredMs(cleaner.clock.earliestMillis()),
               config.compaction().deleteRetentionMs());
       compaction =
-          new Compaction(task, SECRETS.nextLong(), SECRETS.nextLong(), cleaner.host.readMemory(), cleaner.host.space());
+          new Compaction(
+              task,
+              SECRETS.nextLong(),
+              SECRETS.nextLong(),
+              cleaner.host.readMemory(),
+              cleaner.host.space());
     } catch (IOException | RuntimeException | Error e) { // most likely out of memory
       cleaner.budget.giveMemoryBack(memory);
       ended(input, e);

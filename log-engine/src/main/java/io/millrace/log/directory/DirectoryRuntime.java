@@ -1,15 +1,11 @@
 package io.millrace.log.directory;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
@@ -30,12 +26,16 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,9 +51,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   private static final long JOURNAL_ERASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /**
-   * How long reads in progress may keep a deleted segment open while its space is needed.
-   */
+  /** How long reads in progress may keep a deleted segment open while its space is needed. */
   private static final long MAX_CLOSE_DELAY_MS = 500;
 
   /** Each of them holds the buffers and the producers of the log that it recovers. */
@@ -528,10 +526,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     }
     retain();
     for (SegmentedLog log : logs()) {
-if (withShortFollowers.contains(log.id())) {
-log.retainWithinSegment(clock.earliestMillis());
-}
-}
+      if (withShortFollowers.contains(log.id())) {
+        log.retainWithinSegment(clock.earliestMillis());
+      }
+    }
   }
 
   @Override

@@ -1,18 +1,18 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.TopicPartitionId;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.LogDirectory;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.SpareFile;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,8 +124,8 @@ final class SpaceWatch {
               Sizes sizes = readSizes();
               appendLoop.schedule(() -> apply(sizes, appended, unwritten), 0); // is never rejected
               if (sizes != null && directory.isInService()) {
-keepSpare(sizes, isLongLived);
-}
+                keepSpare(sizes, isLongLived);
+              }
             });
   }
 
@@ -145,7 +145,12 @@ keepSpare(sizes, isLongLived);
       measureAtBytes = Long.MAX_VALUE; // the estimate stands until the next tick
       return;
     }
-    space.measured(setting.getAsLong(), sizes.total, sizes.usable - unwritten, appendedBefore, directory.logCount());
+    space.measured(
+        setting.getAsLong(),
+        sizes.total,
+        sizes.usable - unwritten,
+        appendedBefore,
+        directory.logCount());
     long reserve = space.reserveBytes();
     long room = Math.max(space.freeBytes() - reserve, reserve / 4);
     measureAtBytes = reserve == 0 ? Long.MAX_VALUE : space.appendedBytes() + room / 4;
@@ -168,12 +173,12 @@ keepSpare(sizes, isLongLived);
   /** On the flush loop. */
   private void keepSpare(Sizes sizes, boolean isLongLived) {
     long wanted = space.spareBytes();
-    
+
     if (sizes.usable < space.minimumBytes()) {
       releaseSpare();
     } else if (spareBytes < wanted
         && sizes.usable >= 4 * wanted
- && (isLongLived || sizes.usable / RESERVES_WITHOUT_SPARE <= space.reserveBytes())
+        && (isLongLived || sizes.usable / RESERVES_WITHOUT_SPARE <= space.reserveBytes())
         && SpareFile.growTo(storage, wanted)) {
       spareBytes = wanted;
     }

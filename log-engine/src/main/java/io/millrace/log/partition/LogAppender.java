@@ -1,9 +1,9 @@
 package io.millrace.log.partition;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TransactionMarker;
 import io.millrace.log.producer.ProducerBatch;

@@ -1,12 +1,12 @@
 package io.millrace.log.partition;
 
-import io.millrace.log.DiskSpace;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
 import io.millrace.log.AppendTime;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LocalTier;
 import io.millrace.log.LogConfig;

@@ -319,7 +319,9 @@ public final class Segment {
     return baseOffset() + indexed(Key.POSITION, bytes).relativeOffset();
   }
 
-  /** An offset before which all records are older than a time; the base offset if that is unknown. */
+  /**
+   * An offset before which all records are older than a time; the base offset if that is unknown.
+   */
   @Internal
   public long offsetAfterOlder(long timestamp) throws IOException {
     if (maxTimestamp() >= 0 && maxTimestamp() < timestamp) {

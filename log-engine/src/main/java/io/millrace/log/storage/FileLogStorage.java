@@ -1,6 +1,5 @@
 package io.millrace.log.storage;
 
-import java.nio.file.FileStore;
 import io.millrace.api.Internal;
 import io.millrace.storage.DurableFiles;
 import java.io.Closeable;
@@ -12,6 +11,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,6 +1,5 @@
 package io.millrace.metadata.quorum;
 
-import java.lang.reflect.Field;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
@@ -53,5 +52,4 @@ final class IdleLogWorker {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
-
-  }
+}

@@ -224,7 +224,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     try {
       RaftMetaFiles.ensureConfiguration(
           names.configurationFile(),
-          LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build());
+          LogEntryProto.newBuilder()
+              .setTerm(term)
+              .setIndex(index)
+              .setConfigurationEntry(configuration)
+              .build());
     } catch (IOException e) {
       events.onFatal("the voters of the metadata quorum cannot be written", e);
     }

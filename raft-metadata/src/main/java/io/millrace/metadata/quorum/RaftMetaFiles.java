@@ -1,10 +1,10 @@
 package io.millrace.metadata.quorum;
 
-import java.io.FileInputStream;
-import java.nio.channels.ClosedByInterruptException;
-import io.millrace.storage.DurableFiles;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
+import io.millrace.storage.DurableFiles;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,9 @@ final class RaftMetaFiles {
     }
   }
 
-  /** Stores an entry that names the voters, if Ratis has failed to. Ratis only logs that failure. */
+  /**
+   * Stores an entry that names the voters, if Ratis has failed to. Ratis only logs that failure.
+   */
   static void ensureConfiguration(Path file, LogEntryProto entry) throws IOException {
     LogEntryProto stored = Files.exists(file) ? read(file) : LogEntryProto.getDefaultInstance();
     if (!stored.hasConfigurationEntry() || stored.getIndex() < entry.getIndex()) {

@@ -1,24 +1,20 @@
 package io.millrace.metadata.quorum;
 
-import org.apache.ratis.util.StringUtils;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.nio.file.StandardOpenOption;
-import org.apache.ratis.util.FileUtils;
 import io.millrace.metadata.kv.KvSnapshot;
 import io.millrace.metadata.kv.UnknownFormatException;
 import io.millrace.storage.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.File;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.io.MD5Hash;
@@ -27,7 +23,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.StringUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +112,11 @@ final class SnapshotFiles {
     Path temporary = file.toPath().resolveSibling(file.getName() + TEMPORARY_SUFFIX);
     try {
       try (OutputStream out =
-          FileUtils.newOutputStreamForceAtClose(temporary.toFile(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+          FileUtils.newOutputStreamForceAtClose(
+              temporary.toFile(),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.WRITE)) {
         OutputStream buffered = new BufferedOutputStream(out, 1 << 16);
         frozen.writeTo(buffered);
         buffered.flush();
@@ -155,7 +157,8 @@ final class SnapshotFiles {
   /** After a failed write, Ratis would leave an empty file, and the snapshot would seem damaged. */
   private static MD5Hash writeChecksum(File snapshot) throws IOException {
     MD5Hash checksum = MD5FileUtil.computeMd5ForFile(snapshot);
-    String line = StringUtils.bytes2HexString(checksum.getDigest()) + " *" + snapshot.getName() + "\n";
+    String line =
+        StringUtils.bytes2HexString(checksum.getDigest()) + " *" + snapshot.getName() + "\n";
     DurableFiles.replace(
         MD5FileUtil.getDigestFileForFile(snapshot).toPath(), line.getBytes(StandardCharsets.UTF_8));
     return checksum;

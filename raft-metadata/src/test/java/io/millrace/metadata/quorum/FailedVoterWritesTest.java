@@ -1,6 +1,5 @@
 package io.millrace.metadata.quorum;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.quorum.FailingFiles.Change;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +60,10 @@ class FailedVoterWritesTest {
     ClassLoader former = thread.getContextClassLoader();
     thread.setContextClassLoader(LOADER); // Ratis finds its parts by name
     try {
-      LOADER.loadClass(Trials.class.getName()).getMethod(trial, Path.class, int.class).invoke(null, directory, voters);
+      LOADER
+          .loadClass(Trials.class.getName())
+          .getMethod(trial, Path.class, int.class)
+          .invoke(null, directory, voters);
     } catch (InvocationTargetException e) {
       throw e.getTargetException();
     } finally {
@@ -83,7 +86,8 @@ class FailedVoterWritesTest {
       failInTurn(root, voters, EnumSet.allOf(Change.class), false);
     }
 
-    private static void failInTurn(Path root, int voters, Set<Change> kinds, boolean lasts) throws IOException {
+    private static void failInTurn(Path root, int voters, Set<Change> kinds, boolean lasts)
+        throws IOException {
       List<String> tried = new ArrayList<>();
       List<String> broken = new ArrayList<>();
       try (TestVoters peers = new TestVoters(root, voters)) {
@@ -145,7 +149,8 @@ class FailedVoterWritesTest {
       assertThat(cuts).hasSizeGreaterThan(30);
     }
 
-    private static void check(TestVoters peers, Path home, Cut cut, List<String> broken) throws IOException {
+    private static void check(TestVoters peers, Path home, Cut cut, List<String> broken)
+        throws IOException {
       List<String> files;
       try (Stream<Path> all = Files.walk(home)) {
         files = all.map(file -> file.getFileName().toString()).toList();

@@ -22,7 +22,13 @@ import java.util.TreeMap;
  */
 public final class FailingFiles {
 
-  enum Change { WRITE, FLUSH, RENAME, TRUNCATE, DELETE }
+  enum Change {
+    WRITE,
+    FLUSH,
+    RENAME,
+    TRUNCATE,
+    DELETE
+  }
 
   /** Called before each change. If it throws, a write stores half of its bytes, and fails. */
   interface Observer {
@@ -168,12 +174,14 @@ public final class FailingFiles {
     }
   }
 
-  public static synchronized FileChannel truncate(FileChannel channel, long size) throws IOException {
+  public static synchronized FileChannel truncate(FileChannel channel, long size)
+      throws IOException {
     observer.before(Change.TRUNCATE, opened(channel).path);
     return channel.truncate(size);
   }
 
-  public static synchronized Path move(Path from, Path to, CopyOption... options) throws IOException {
+  public static synchronized Path move(Path from, Path to, CopyOption... options)
+      throws IOException {
     observer.before(Change.RENAME, from);
     return Files.move(from, to, options);
   }

@@ -83,7 +83,9 @@ final class RedirectingLoader extends ClassLoader {
     public void visitMethodInsn(
         int opcode, String owner, String name, String descriptor, boolean isInterface) {
       String asStatic =
-          opcode == Opcodes.INVOKESTATIC ? descriptor : "(L" + owner + ";" + descriptor.substring(1);
+          opcode == Opcodes.INVOKESTATIC
+              ? descriptor
+              : "(L" + owner + ";" + descriptor.substring(1);
       if ((owner.equals(CHANNEL) || owner.equals(FILES)) && REDIRECTED.contains(name + asStatic)) {
         super.visitMethodInsn(Opcodes.INVOKESTATIC, TARGET, name, asStatic, false);
       } else {

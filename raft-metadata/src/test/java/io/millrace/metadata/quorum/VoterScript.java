@@ -180,7 +180,9 @@ final class VoterScript {
     }
     running =
         new RatisQuorum(
-            config, peers, (what, cause) -> fatal.completeExceptionally(new IOException(what, cause)));
+            config,
+            peers,
+            (what, cause) -> fatal.completeExceptionally(new IOException(what, cause)));
     get(voter().start());
   }
 
@@ -199,8 +201,12 @@ final class VoterScript {
   }
 
   private void awaitOwnSnapshot() throws IOException {
-    File snapshots = RaftNode.groupDirectory(VoterStorage.raftDirectory(config)).resolve("sm").toFile();
-    await(() -> voter().snapshotsFail() || snapshots.list((parent, name) -> name.endsWith(".md5")).length > 0);
+    File snapshots =
+        RaftNode.groupDirectory(VoterStorage.raftDirectory(config)).resolve("sm").toFile();
+    await(
+        () ->
+            voter().snapshotsFail()
+                || snapshots.list((parent, name) -> name.endsWith(".md5")).length > 0);
     if (voter().snapshotsFail()) {
       throw new IOException("the snapshot has failed");
     }
@@ -213,8 +219,7 @@ final class VoterScript {
     promise(term, promises.revision);
   }
 
-  private RequestVoteReplyProto askForVote(VoterIdentity candidate, long term)
-      throws IOException {
+  private RequestVoteReplyProto askForVote(VoterIdentity candidate, long term) throws IOException {
     var request =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(from(candidate))
@@ -250,7 +255,8 @@ final class VoterScript {
         FileChunkProto.newBuilder()
             .setFilename("sm/snapshot." + term + "_" + LEADERS_SNAPSHOT)
             .setTotalSize(bytes.size())
-            .setFileDigest(UnsafeByteOperations.unsafeWrap(MD5FileUtil.newMD5().digest(bytes.toByteArray())))
+            .setFileDigest(
+                UnsafeByteOperations.unsafeWrap(MD5FileUtil.newMD5().digest(bytes.toByteArray())))
             .setData(UnsafeByteOperations.unsafeWrap(bytes.toByteArray()))
             .setDone(true);
     var request =
@@ -264,12 +270,14 @@ final class VoterScript {
                     .setTermIndex(TermIndex.valueOf(term, LEADERS_SNAPSHOT).toProto())
                     .addFileChunks(file)
                     .setDone(true));
-    var reply = InstallSnapshotReplyProto.parseFrom(send(RaftCall.Kind.SNAPSHOT_CHUNK, request.build()));
+    var reply =
+        InstallSnapshotReplyProto.parseFrom(send(RaftCall.Kind.SNAPSHOT_CHUNK, request.build()));
     assertThat(reply.getServerReply().getSuccess()).isTrue();
   }
 
   private byte[] send(RaftCall.Kind kind, MessageLite request) {
-    var call = RaftCall.newBuilder().setKind(kind).setRequest(ByteString.copyFrom(request.toByteArray()));
+    var call =
+        RaftCall.newBuilder().setKind(kind).setRequest(ByteString.copyFrom(request.toByteArray()));
     return get(voter().receive(call.build())).toByteArray();
   }
 

@@ -1,10 +1,10 @@
 package io.millrace.replication.leader;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of another replica in the leader's current epoch. Everything except the idle mark is

@@ -1,15 +1,13 @@
 package io.millrace.server.handler;
 
-import io.millrace.protocol.TopicNames;
 import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.TopicNames;
 import io.millrace.server.coordinator.group.GroupCoordinator;
-import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -47,10 +47,12 @@ public final class DiskHistory {
     }
     DiskUse now = DiskUse.of(directory, clock.monotonicNanos());
     Samples samples =
-        byPath.computeIfAbsent(directory.path(), path -> new Samples(new ArrayDeque<>(), new ArrayDeque<>()));
+        byPath.computeIfAbsent(
+            directory.path(), path -> new Samples(new ArrayDeque<>(), new ArrayDeque<>()));
     add(samples.recent, now, RECENT);
     samples.baselines.removeIf(old -> now.millisSince(old) > BASELINES * BASELINE_MILLIS);
-    if (samples.baselines.isEmpty() || now.millisSince(samples.baselines.getLast()) >= BASELINE_MILLIS) {
+    if (samples.baselines.isEmpty()
+        || now.millisSince(samples.baselines.getLast()) >= BASELINE_MILLIS) {
       add(samples.baselines, now, BASELINES);
     }
   }

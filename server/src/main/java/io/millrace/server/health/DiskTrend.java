@@ -51,13 +51,23 @@ record DiskTrend(DiskUse baseline, DiskUse recent, DiskUse now) {
     long missing = disk.full() ? Math.max(0, disk.reserveBytes() - disk.usableBytes()) : 0;
     Optional<Finding> byLevel =
         DiskRules.judge(
-            new DiskRules.Disk(broker, disk.path(), !disk.isOnline(), missing, disk.totalBytes(), disk.usableBytes()));
+            new DiskRules.Disk(
+                broker,
+                disk.path(),
+                !disk.isOnline(),
+                missing,
+                disk.totalBytes(),
+                disk.usableBytes()));
     if (!disk.isOnline() || disk.usableBytes() < 0) {
       return byLevel.orElse(null);
     }
     String state =
         "%s on broker %s has %s of %s left"
-            .formatted(disk.path(), broker, Phrases.bytes(disk.usableBytes()), Phrases.bytes(disk.totalBytes()));
+            .formatted(
+                disk.path(),
+                broker,
+                Phrases.bytes(disk.usableBytes()),
+                Phrases.bytes(disk.totalBytes()));
     if (disk.space().isShort()) {
       return Check.DISK_RESERVE.found(
           Subject.ofNode(broker),
@@ -78,11 +88,15 @@ record DiskTrend(DiskUse baseline, DiskUse recent, DiskUse now) {
     long observed = now.millisSince(baseline);
     return observed >= MIN_MILLIS_FOR_WARNING
         && Stream.of(baseline, recent)
-            .allMatch(since -> millisToUse(room, now.logBytes() - since.logBytes(), since) < REACH * observed);
+            .allMatch(
+                since ->
+                    millisToUse(room, now.logBytes() - since.logBytes(), since) < REACH * observed);
   }
 
   private long millisToUse(long room, long usedBytes, DiskUse since) {
-    return usedBytes <= 0 ? Long.MAX_VALUE : (long) ((double) room / usedBytes * now.millisSince(since));
+    return usedBytes <= 0
+        ? Long.MAX_VALUE
+        : (long) ((double) room / usedBytes * now.millisSince(since));
   }
 
   /** One finding for each topic, so that users see only the names that they may describe. */
@@ -93,7 +107,9 @@ record DiskTrend(DiskUse baseline, DiskUse recent, DiskUse now) {
     List<String> growing = largest(growth, notable);
     // After a restart, nothing grows on a disk that refuses records.
     List<String> named =
-        growing.isEmpty() && refuses ? largest(now.topics(), disk.totalBytes() / NOTABLE_PART) : growing;
+        growing.isEmpty() && refuses
+            ? largest(now.topics(), disk.totalBytes() / NOTABLE_PART)
+            : growing;
     List<Finding> found = new ArrayList<>();
     for (String topic : named) {
       String cause =
@@ -102,7 +118,9 @@ record DiskTrend(DiskUse baseline, DiskUse recent, DiskUse now) {
       if (growing.contains(topic)) {
         cause +=
             ", %s more than %s ago"
-                .formatted(Phrases.bytes(growth.getOrDefault(topic, 0L)), Phrases.duration(now.millisSince(baseline)));
+                .formatted(
+                    Phrases.bytes(growth.getOrDefault(topic, 0L)),
+                    Phrases.duration(now.millisSince(baseline)));
       }
       found.add(Check.DISK_GROWTH.found(Subject.ofReplica(broker, topic), cause));
     }

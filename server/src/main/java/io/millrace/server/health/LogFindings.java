@@ -1,6 +1,5 @@
 package io.millrace.server.health;
 
-import java.util.function.Function;
 import io.millrace.api.Internal;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 

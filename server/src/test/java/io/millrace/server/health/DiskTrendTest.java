@@ -69,13 +69,16 @@ class DiskTrendTest {
 
   private static DiskUse use(int minute, long freeGib, long eventsGib) {
     return new DiskUse(
-        TimeUnit.MINUTES.toNanos(minute), freeGib * GIB, Map.of("events", eventsGib * GIB, "archive", 25 * GIB));
+        TimeUnit.MINUTES.toNanos(minute),
+        freeGib * GIB,
+        Map.of("events", eventsGib * GIB, "archive", 25 * GIB));
   }
 
   private static DirectoryStatus disk(long usable) {
     DiskSpace space = new DiskSpace("/data");
     space.measured(GIB, 100 * GIB, usable, 0, 1);
-    return new DirectoryStatus("/data", "", false, 100 * GIB, usable, -1, List.of(), List.of(), space);
+    return new DirectoryStatus(
+        "/data", "", false, 100 * GIB, usable, -1, List.of(), List.of(), space);
   }
 
   private static List<Finding> judge(DiskUse baseline, DiskUse recent, DiskUse now) {

@@ -132,7 +132,11 @@ final class FinalChecks {
   /** The job may have left records unread, and the machine's free space is not ours to heal. */
   private void health() {
     assertThat(life.cluster.admin.describeHealth().join().withoutNotices().findings())
-        .allMatch(one -> one.is(Check.GROUP_BEHIND) || one.is(Check.DISK_SPACE) || one.is(Check.DISK_GROWTH));
+        .allMatch(
+            one ->
+                one.is(Check.GROUP_BEHIND)
+                    || one.is(Check.DISK_SPACE)
+                    || one.is(Check.DISK_GROWTH));
   }
 
   private void heap() {

@@ -30,8 +30,27 @@ record FetchWish(
   record Key(String topic, Uuid topicId, int partition) {}
 
   /** The wish of a reader that is not short of space. */
-  FetchWish(String topic, Uuid topicId, int partition, int currentLeaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes, long logStartOffset, long highWatermark) {
-    this(topic, topicId, partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, logStartOffset, highWatermark, "");
+  FetchWish(
+      String topic,
+      Uuid topicId,
+      int partition,
+      int currentLeaderEpoch,
+      long fetchOffset,
+      int lastFetchedEpoch,
+      int maxBytes,
+      long logStartOffset,
+      long highWatermark) {
+    this(
+        topic,
+        topicId,
+        partition,
+        currentLeaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        maxBytes,
+        logStartOffset,
+        highWatermark,
+        "");
   }
 
   static FetchWish of(FetchTopic topic, FetchPartition partition, boolean isFollower) {
