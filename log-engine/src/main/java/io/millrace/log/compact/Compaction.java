@@ -312,8 +312,7 @@ public final class Compaction {
     pieces = within;
     // During a shortage, each small group frees the room for the next.
     long limit = space.isShort() ? space.spareBytes() : space.segmentLimit();
-    groupEnds =
-        CompactionRules.groupEnds(within, Math.min(task.segmentBytes(), limit), MAX_GROUP);
+    groupEnds = CompactionRules.groupEnds(within, Math.min(task.segmentBytes(), limit), MAX_GROUP);
     group = -1;
     phase = Phase.CLEANING;
     nextGroup();
