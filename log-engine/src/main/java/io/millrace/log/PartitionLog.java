@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +162,19 @@ public interface PartitionLog {
    * forgets a leader epoch that has no records.
    */
   void truncateTo(long offset);
+
+  /**
+   * Copies the records from an offset on to a {@link SetAsideLog} with a new topic id. The caller
+   * must neither append nor truncate meanwhile.
+   *
+   * @param isWanted ends the work when it turns false; asked on another thread
+   * @return completes on any thread, when the copy is durable
+   */
+  @Internal
+  default CompletableFuture<Void> setAsideFrom(long offset, BooleanSupplier isWanted) {
+    return CompletableFuture.failedFuture(
+        new LogStorageException(this + " cannot set records aside"));
+  }
 
   /** Empties the log and restarts it at an offset given by the leader. */
   void truncateFullyAndStartAt(long offset);

@@ -4,6 +4,7 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -11,13 +12,15 @@ import io.millrace.protocol.Uuid;
 import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectStore;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The only way to erase a whole log, or all objects of a topic. It demands a recorded purge of the
  * topic id, or a completed move. That the metadata do not know a topic proves nothing, because they
- * may have gone back in time. {@code ErasureRulesTest} keeps all other code from erasing.
+ * may have gone back in time. Committed records that a replica must give up are set aside first.
+ * {@code ErasureRulesTest} keeps all other code from erasing.
  */
 @Internal
 public final class ErasureGate {
@@ -60,6 +63,30 @@ public final class ErasureGate {
     logs.eraseKept(
         (topicId, partition) -> topicId.equals(id.topicId()) && partition == id.partition());
     erase(logs, id);
+  }
+
+  /**
+   * Whether a log may have acknowledged records that an unclean election has given up. After a
+   * crash, its high watermark can be too old to show them.
+   */
+  static boolean predatesUncleanElection(PartitionLog log, PartitionImage state) {
+    return log.latestEpoch() < state.loss().uncleanEpoch();
+  }
+
+  /**
+   * Completes when a replica may remove its records from an offset on, because its leader has other
+   * records there. Records that may have been acknowledged are set aside first.
+   *
+   * @param isWanted false when the replica's role has ended
+   */
+  static CompletableFuture<Void> permitTruncation(
+      PartitionLog log, long offset, PartitionImage state, BooleanSupplier isWanted) {
+    long from = Math.max(offset, log.logStartOffset());
+    long acknowledgedEnd =
+        predatesUncleanElection(log, state) ? log.logEndOffset() : log.highWatermark();
+    return from < acknowledgedEnd
+        ? log.setAsideFrom(from, isWanted)
+        : CompletableFuture.completedFuture(null);
   }
 
   /**

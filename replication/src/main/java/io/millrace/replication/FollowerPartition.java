@@ -56,8 +56,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   private final BiConsumer<FollowerPartition, Purpose> onPurpose;
   private volatile RoleSnapshot snapshot;
 
-  /** Whether this replica can be elected although it is not in sync (KIP-966). */
-  private boolean eligible;
+  private PartitionImage state;
 
   /** Whether the metadata show that this replica is being filled, and has nothing worth keeping. */
   private boolean beingFilled;
@@ -85,6 +84,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   /** The download for {@link #skipUploaded}. It can outlast several fetches. */
   private @Nullable CompletableFuture<PartitionTier.Restart> restart;
+
+  /** The permit for a truncation that has had to wait. It can outlast several fetches. */
+  private @Nullable Permit permit;
+
+  private record Permit(long from, long logEnd, CompletableFuture<Void> granted) {}
 
   /** Written on the append loop. */
   private volatile boolean closed;
@@ -121,8 +125,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.onPurpose = onPurpose;
     this.appendedEnd = logEnd;
     this.snapshot = snapshotOf(state);
-    this.eligible = state.eligible().contains(nodeId);
-    this.beingFilled = isBeingFilled(state, nodeId);
+    this.state = state;
+    this.beingFilled = isBeingFilled(log, state, nodeId);
   }
 
   private FollowerPartition(FollowerPartition before, Purpose purpose) {
@@ -141,15 +145,19 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.leadersHighWatermark = before.leadersHighWatermark;
     this.leadersLogStart = before.leadersLogStart;
     this.snapshot = before.snapshot;
-    this.eligible = before.eligible;
+    this.state = before.state;
     this.beingFilled = before.beingFilled;
     this.copiesFromStart = before.copiesFromStart;
   }
 
-  private static boolean isBeingFilled(PartitionImage state, int nodeId) {
-    return (state.isBeingAdded(nodeId) || state.wiped().contains(nodeId))
-        && !state.isr().contains(nodeId)
-        && !state.eligible().contains(nodeId);
+  /**
+   * A replica also counts as wiped after a full disk, so it can have records that the leader lacks.
+   */
+  static boolean isBeingFilled(PartitionLog log, PartitionImage state, int nodeId) {
+    boolean isWiped =
+        state.wiped().contains(nodeId)
+            && (log.logEndOffset() == 0 || !ErasureGate.predatesUncleanElection(log, state));
+    return (state.isBeingAdded(nodeId) || isWiped) && !state.isElectable(nodeId);
   }
 
   /** The same role for another fetcher. */
@@ -175,8 +183,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** Applies a newer state of the same leader epoch. */
   void onState(PartitionImage state) {
     snapshot = snapshotOf(state);
-    eligible = state.eligible().contains(nodeId);
-    beingFilled = isBeingFilled(state, nodeId);
+    this.state = state;
+    beingFilled = isBeingFilled(log, state, nodeId);
     progress.setSlowest(purposeIfBehind(state, nodeId));
     if (isInSync() && purpose != Purpose.FOLLOW) {
       onPurpose.accept(this, Purpose.FOLLOW);
@@ -190,7 +198,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   /** Whether a clean election can choose this replica. */
   private boolean isCandidate() {
-    return isInSync() || eligible;
+    return state.isElectable(nodeId);
   }
 
   @Override
@@ -287,11 +295,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       restart = null;
       copiesFromStart |= appendedEnd <= Math.max(log.logStartOffset(), data.logStartOffset());
       if (!beingFilled && missesTombstones(data)) {
-        giveUp(data);
+        if (mayStartAgain()) {
+          giveUp(data);
+        }
         return;
       }
       if (data.outOfRange()) {
-        restartAt(data.logStartOffset());
+        if (!restartAt(data.logStartOffset(), missesTombstones(data))) {
+          return;
+        }
       } else if (data.diverging() != null) {
         if (!cut(data.diverging())) {
           return;
@@ -370,7 +382,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         && !isCandidate()) {
       // The leader has deleted the epochs that would show a divergence. Where this log has other
       // records, it may have had the marker of a transaction, which would then stay open here.
-      restartAt(appendedEnd);
+      restartAt(appendedEnd, false);
     }
     if (pausedForSpace(data)) {
       return false;
@@ -488,9 +500,55 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
   }
 
-  /** Returns false if the log has to be rebuilt. */
+  /**
+   * Whether the records from an offset on may be removed now. Otherwise the fetch is refused, and a
+   * later one asks again, so that the fetcher's other partitions do not wait.
+   */
+  private boolean mayRemoveFrom(long offset) {
+    Permit asked = permit;
+    if (asked == null || asked.from() > offset || asked.logEnd() != appendedEnd) {
+      asked =
+          new Permit(
+              offset,
+              appendedEnd,
+              ErasureGate.permitTruncation(log, offset, state, this::isFollowing));
+    }
+    if (!asked.granted().isDone()) {
+      permit = asked;
+      refuse(
+          "setting aside the records from offset "
+              + offset
+              + " on, which leader "
+              + leaderId
+              + " lacks");
+      return false;
+    }
+    permit = null;
+    Throwable failure =
+        asked.granted().handle(TaskFailures.reportingBugs((done, cause) -> cause)).join();
+    if (failure != null) {
+      refuse("cannot set aside the records from offset " + offset + " on: " + failure.getMessage());
+    }
+    return failure == null;
+  }
+
+  /**
+   * As {@link #mayRemoveFrom}, for a log that is too far behind to be compared with the leader's.
+   * Without an unclean election, the leader has all of its records.
+   */
+  private boolean mayStartAgain() {
+    return beingFilled
+        || copiesFromStart
+        || !ErasureGate.predatesUncleanElection(log, state)
+        || mayRemoveFrom(0);
+  }
+
+  /** Returns false if the log has to be rebuilt, or the truncation has to wait. */
   private boolean cut(EpochEnd leaders) {
     if (leaders.endOffset() >= 0 && leaders.endOffset() < log.logStartOffset()) {
+      if (!mayRemoveFrom(0)) {
+        return false;
+      }
       // Otherwise it would skip the new leader's records and, once elected, make the others delete
       // them.
       LOG.warn(
@@ -521,6 +579,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       // The logs do not diverge here, so the response was for another position. Retry later.
       refuse("leader reported divergence at " + leaders + " but the log ends at " + appendedEnd);
       return true;
+    }
+    if (!mayRemoveFrom(to)) {
+      return false;
     }
     if (to <= log.lostStartEnd()) {
       giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
@@ -572,8 +633,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /**
    * The leader cannot continue this log. That is normal if its own log starts later. Otherwise an
    * in-sync or eligible replica keeps its records and asks again: it may be elected next.
+   *
+   * @param isOnlyOutdated whether the leader has refused the log for its age, and not for its
+   *     epochs
+   * @return false if the fetch was refused
    */
-  private void restartAt(long leadersLogStart) {
+  private boolean restartAt(long leadersLogStart, boolean isOnlyOutdated) {
     if (isCandidate() && endsInAFutureEpoch()) {
       giveUp(
           "this log has leader epoch "
@@ -581,7 +646,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
               + ", but the partition has reached only "
               + leaderEpoch
               + ". Its last batch is damaged");
-      return;
+      return false;
     }
     if (isCandidate() && leadersLogStart < appendedEnd) {
       refuse(
@@ -591,7 +656,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
               + appendedEnd
               + " is out of range, but its log starts at "
               + leadersLogStart);
-      return;
+      return false;
+    }
+    if (!isOnlyOutdated && !endsInAFutureEpoch() && !mayRemoveFrom(leadersLogStart)) {
+      return false;
     }
     LOG.info(
         "restarting at the leader's log start partition={} from={} to={} leader={} leaderEpoch={}",
@@ -602,6 +670,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch);
     log.truncateFullyAndStartAt(leadersLogStart);
     appendedEnd = log.logEndOffset();
+    return true;
   }
 
   /**
@@ -637,8 +706,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       refuse("waiting for the manifest from remote storage");
       return;
     }
-    restart = null;
     PartitionTier.Restart ready = download.join();
+    // A log that reaches beyond the uploaded records is replaced only if it differs from them.
+    if (!(log.highWatermark() > ready.offset() ? mayRemoveFrom(0) : mayStartAgain())) {
+      return;
+    }
+    restart = null;
     if (ready.offset() == appendedEnd && ready.offset() == log.logStartOffset()) {
       refuse("leader " + leaderId + " has uploaded more in the meantime");
       return;

@@ -144,7 +144,7 @@ final class InSyncControl {
     if (!isr.hasEligible() || isr.isProposed() || leader.isClosed()) {
       return;
     }
-    if (size() >= leader.minInSync()) {
+    if (size() >= leader.minInSync() || 2 * size() > leader.replicationFactor()) {
       propose(isr.accepted(), "it is large enough without the eligible replicas");
     } else if (!log.config().flushBeforeAck()) {
       propose(isr.accepted(), "eligible replicas may lose records without flush.before.ack");

@@ -605,6 +605,10 @@ final class LeaderPartition implements PartitionRole {
     return Math.min(set, replicationFactor);
   }
 
+  int replicationFactor() {
+    return replicationFactor;
+  }
+
   private String tooFew(int minInSync) {
     return "in-sync replicas "
         + inSync.accepted()

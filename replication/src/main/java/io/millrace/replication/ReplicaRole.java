@@ -10,6 +10,7 @@ import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.tier.PartitionTier;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -223,19 +224,30 @@ final class ReplicaRole {
 
   private void leadAfterUploaded(PartitionImage state) {
     tier.prepareLeadership()
-        .whenComplete(
+        .thenCompose(restart -> permitRestart(state).thenApply(granted -> restart))
+        .whenCompleteAsync(
             (restart, failure) -> {
               if (!isServing() || !state.equals(waitingToLead)) {
                 return;
               }
               if (failure != null) {
+                LOG.warn("cannot lead yet, partition={} reason={}", log.id(), failure.getMessage());
                 log.appendLoop().schedule(() -> leadAfterUploaded(state), STORE_RETRY_NANOS);
                 return;
               }
               restart.run();
               onRole.accept(become(role, state));
-            })
+            },
+            task -> log.appendLoop().schedule(task, 0))
         .exceptionally(TaskFailures::reportIfBug);
+  }
+
+  /** A log that reaches the end of the uploaded records is emptied only if it differs from them. */
+  private CompletableFuture<Void> permitRestart(PartitionImage state) {
+    PartitionRole waiting = role;
+    return tier.continuesUploaded() || log.logEndOffset() < tier.remote().nextOffset()
+        ? CompletableFuture.completedFuture(null)
+        : ErasureGate.permitTruncation(log, 0, state, () -> waiting.equals(role));
   }
 
   /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
@@ -353,7 +365,7 @@ final class ReplicaRole {
             || (state.isBeingAdded(self) && mayHaveLeft(before, state));
     // The new source may have removed the tombstones and markers for records that were copied.
     boolean mayMissDeletions =
-        (state.isBeingAdded(self) || state.wiped().contains(self))
+        FollowerPartition.isBeingFilled(log, state, self)
             && hasNewSource
             && context.topicConfigs().logConfig(log.id().topic()).compaction().enabled();
     return isUnverifiable || mayMissDeletions;

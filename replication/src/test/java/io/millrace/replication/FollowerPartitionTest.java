@@ -21,6 +21,7 @@ import io.millrace.replication.follower.FetchPosition;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.follower.FetchedData;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -347,10 +348,9 @@ class FollowerPartitionTest {
     assertThat(node.log.compactedEnd()).isEqualTo(3);
     copyValue(target, 3, 'c');
 
-    follow(3, 4, 1, 3) // after an unclean election
-        .take(
-            new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, to), false),
-            listener);
+    takeAfterSettingAside(
+        follow(3, 4, 1, 3), // after an unclean election
+        new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, to), false));
     node.runAll();
 
     assertThat(node.log.logEndOffset()).isEqualTo(to);
@@ -370,16 +370,42 @@ class FollowerPartitionTest {
   }
 
   @Test
+  void committedRecords_areTruncatedOnlyAfterTheyWereSetAside() throws IOException {
+    follow(2, 3, 0).take(data(batch(0, 3, "a"), 1), listener);
+    node.runAll();
+    FetchTarget target = follow(3, 4, 1, 3);
+    FetchedData diverging =
+        new FetchedData(last(), MemoryRecords.EMPTY, 0, 0, new EpochEnd(3, 0), false);
+
+    node.disk.limitBytes(node.disk.usedBytes() + 50);
+    takeAfterSettingAside(target, diverging);
+    assertThat(refusals).last().asString().contains("free some space");
+    assertThat(node.log.logEndOffset()).isEqualTo(1);
+
+    node.disk.limitBytes(Long.MAX_VALUE);
+    takeAfterSettingAside(target, diverging);
+    assertThat(node.log.logEndOffset()).isZero();
+    assertThat(node.disk.list("")).filteredOn(name -> name.startsWith("stray.")).hasSize(1);
+  }
+
+  /** The first answer only begins the copy of the committed records. */
+  private void takeAfterSettingAside(FetchTarget target, FetchedData answer) {
+    for (int fetch = 0; fetch < 2; fetch++) {
+      target.take(answer, listener);
+      node.runAll();
+    }
+  }
+
+  @Test
   void logThatDivergesBeforeItsStart_isCopiedAgain() {
     follow(2, 3, 0)
         .take(
             new FetchedData(last(), batch(0, 3, "a", "b", "c", "d"), 4, 3, null, false), listener);
     node.runAll();
     assertThat(node.log.logStartOffset()).isEqualTo(3);
-    FetchTarget target = follow(3, 4, 1, 3); // after an unclean election
-
-    target.take(
-        new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 1), false), listener);
+    FetchTarget target = follow(3, 4, 1, 3);
+    takeAfterSettingAside( // after an unclean election
+        target, new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 1), false));
     node.runAll();
 
     assertThat(last().fetchOffset()).isZero();

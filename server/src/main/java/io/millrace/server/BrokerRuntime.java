@@ -8,6 +8,7 @@ import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.DiskRelief;
 import io.millrace.replication.LeadershipListener;
+import io.millrace.replication.LogEndReporter;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicaContext;
 import io.millrace.replication.StorageKeeper;
@@ -56,6 +57,7 @@ import io.millrace.store.RemoteStorage;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -80,6 +82,7 @@ final class BrokerRuntime {
   private final PeerWatch peers;
   private final HangingTransactions hanging;
   private final StorageKeeper storage;
+  private final LogEndReporter logEnds;
   private final SizeReporter sizes;
   private final GuardedDispatcher dispatcher;
 
@@ -171,6 +174,12 @@ final class BrokerRuntime {
       new DiskRelief(logs, registry, timers).start();
     }
     new InternalTopicGrowth(config, metadata, timers).start();
+    this.logEnds =
+        new LogEndReporter(
+            context,
+            registry,
+            report -> metadata.send(report, TimeUnit.SECONDS.toNanos(2)),
+            timers);
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     this.dispatcher =
         Handlers.create(
@@ -281,6 +290,7 @@ final class BrokerRuntime {
   /** Starts to follow the metadata. */
   void follow() {
     metadata.addListener(registry);
+    metadata.addListener(logEnds);
     metadata.addListener(groups);
     metadata.addListener(shares);
     peers.start();
@@ -317,6 +327,8 @@ final class BrokerRuntime {
     storage.close();
     sizes.stop();
     metadata.removeListener(registry);
+    metadata.removeListener(logEnds);
+    logEnds.close();
     metadata.removeListener(groups);
     metadata.removeListener(shares);
     peers.close();

@@ -64,7 +64,8 @@ final class RegistrationService implements NodeService {
             Uuid.random(context.random()),
             directories.directoryId(),
             config.quorum().rack().orElse(null),
-            Advertised.endpoints(listeners.bound(), config.listeners(), config.quorum()));
+            Advertised.endpoints(listeners.bound(), config.listeners(), config.quorum()),
+            quorum.evidence().namesLastRun());
     if (isJoining(metadata.client(), directories.directoryId())) {
       AddressCheck.run(registration, quorum.image().cluster());
       quorum.await(runtime.checkFileSettings(), "the settings of the other brokers");

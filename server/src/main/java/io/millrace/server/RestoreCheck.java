@@ -2,13 +2,15 @@ package io.millrace.server;
 
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.LogDirectory;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.ReportRestore;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
 import io.millrace.storage.DurableFiles;
@@ -16,9 +18,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RestoreCheck implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
-
-  static final Predicate<PartitionImage> REPLICATED = state -> state.replicas().size() > 1;
-  static final Predicate<PartitionImage> ONLY_COPY =
-      state -> state.replicas().size() == 1 && !state.lost();
 
   private final int nodeId;
   private final DataDirectories directories;
@@ -69,7 +69,7 @@ final class RestoreCheck implements NodeService {
       LOG.warn(
           "the logs are older than the last run of this broker, as after a restore, evidence={}",
           quorum.evidence().directories());
-      giveUpClaims();
+      giveUpClaims(List.of());
     }
   }
 
@@ -85,65 +85,90 @@ final class RestoreCheck implements NodeService {
           older,
           quorum.image().cluster().marksOf(nodeId),
           quorum.evidence().directories());
-      giveUpClaims();
+      giveUpClaims(withCurrentMark(older));
     }
   }
 
-  /** A topic can be deleted or undeleted between any two of these steps, so they are repeated. */
-  private void giveUpClaims() throws InterruptedException {
-    while (hasClaims(nodeId, quorum.image())) {
-      awaitOtherLeaders();
-      if (needsReport(nodeId, quorum.image()) && !reportRestore()) {
+  /** A directory without a mark may have gone back together with the older ones. */
+  private List<Path> withCurrentMark(List<Uuid> older) {
+    Map<Uuid, Long> stored = quorum.image().cluster().marksOf(nodeId);
+    List<Path> current = new ArrayList<>();
+    quorum
+        .evidence()
+        .directories()
+        .forEach(
+            (path, found) -> {
+              Uuid id = directories.idOf(path);
+              if (found.mark() != null && stored.containsKey(id) && !older.contains(id)) {
+                current.add(path);
+              }
+            });
+    return current;
+  }
+
+  /**
+   * The metadata can change between any two of these steps, so they are repeated.
+   *
+   * @param upToDate the directories that have not gone back in time
+   */
+  private void giveUpClaims(List<Path> upToDate) throws InterruptedException {
+    while (true) {
+      MetadataImage image = quorum.image();
+      var report =
+          ReportRestore.of(nodeId, directories.directoryId(), onlyIn(upToDate, image), image);
+      if (!report.isNeeded(image)) {
         return;
       }
-    }
-  }
-
-  /** Whether the metadata rely on this broker's logs for any topic, deleted or not. */
-  static boolean hasClaims(int nodeId, MetadataImage image) {
-    return electablePartition(nodeId, image, REPLICATED.or(ONLY_COPY)) != null
-        || needsReport(nodeId, image);
-  }
-
-  /** No election ends these claims, only {@link ReportRestore}. */
-  private static boolean needsReport(int nodeId, MetadataImage image) {
-    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
-      if (deleted.directories().containsKey(nodeId)) {
-        return true;
+      quorum.await(
+          ImageWait.until(quorum.metadata().client(), this::hasEnded),
+          "the controller to notice that the last run of this broker has ended");
+      Result answer = send(report);
+      if (answer == null || answer.isOk()) {
+        awaitOtherLeaders(report);
+        if (answer == null || quorum.image().revision() == image.revision()) {
+          return; // a controller of an earlier release can do no more
+        }
       }
     }
-    return image.topics().partitionsOn(nodeId).stream()
-        .anyMatch(partition -> partition.state().eligible().contains(nodeId));
   }
 
-  /** Returns false if the controller runs release 1.1.0, which rejects the operation. */
-  private boolean reportRestore() throws InterruptedException {
+  /** The partitions that have a log in these directories and in no other, by topic id. */
+  private Map<Uuid, List<Integer>> onlyIn(List<Path> upToDate, MetadataImage image) {
+    Map<Uuid, List<Integer>> partitions = new HashMap<>();
+    for (TopicsImage.Partition one : image.topics().partitionsOn(nodeId)) {
+      var id = new TopicPartitionId(one.topic().id(), one.topic().name(), one.state().partition());
+      List<Path> holders =
+          directories.paths().stream()
+              .filter(path -> Files.exists(path.resolve(id.directoryName())))
+              .toList();
+      if (!holders.isEmpty() && upToDate.containsAll(holders)) {
+        partitions.computeIfAbsent(id.topicId(), topic -> new ArrayList<>()).add(id.partition());
+      }
+    }
+    return partitions;
+  }
+
+  private boolean hasEnded(MetadataImage image) {
+    BrokerImage former = image.cluster().broker(nodeId);
+    return former == null || former.fenced();
+  }
+
+  /** Returns null if the controller runs release 1.1.0, which rejects the operation. */
+  private @Nullable Result send(ReportRestore report) throws InterruptedException {
     try {
-      quorum.await(
-          quorum.metadata().client().send(new ReportRestore(nodeId), TimeUnit.DAYS.toNanos(1)),
-          "the controller");
-      return true;
+      return quorum.await(
+          quorum.metadata().client().send(report, TimeUnit.DAYS.toNanos(1)), "the controller");
     } catch (NodeStartException e) {
       if (e.getCause() instanceof UnsupportedOperationException) {
-        return false;
+        return null;
       }
       throw e;
     }
   }
 
-  /** Replicated partitions come first, so that the override for an only copy does not risk them. */
-  private void awaitOtherLeaders() throws InterruptedException {
-    awaitNotElectable(
-        REPLICATED,
-        "other brokers to take over partitions such as %s, because this node's logs are from an older backup or snapshot. Start them; if a partition stays without a leader, see 'millrace leaders elect --help'. To use these logs and risk newer records, delete %s and restart");
-    awaitNotElectable(
-        ONLY_COPY,
-        "your decision, because this node's logs are from an older backup or snapshot, and it has the only copy of partitions such as %s. Stop it and put the newest files back. To give up newer records and use their offsets again, delete %s and restart");
-  }
-
-  private void awaitNotElectable(Predicate<PartitionImage> among, String forWhat)
-      throws InterruptedException {
-    String example = electablePartition(nodeId, quorum.image(), among);
+  /** Only a controller of release 1.2.0 or earlier leaves a restored replica electable. */
+  private void awaitOtherLeaders(ReportRestore report) throws InterruptedException {
+    String example = electablePartition(report, quorum.image());
     if (example == null) {
       return;
     }
@@ -156,15 +181,15 @@ final class RestoreCheck implements NodeService {
             .collect(Collectors.joining(" and "));
     quorum.await(
         ImageWait.until(
-            quorum.metadata().client(), image -> electablePartition(nodeId, image, among) == null),
-        forWhat.formatted(example, evidence));
+            quorum.metadata().client(), image -> electablePartition(report, image) == null),
+        "other brokers to take over partitions such as %s, because this node's logs are from an older backup or snapshot. Start them, or upgrade the voters and restart. To use these logs and risk newer records, delete %s and restart"
+            .formatted(example, evidence));
   }
 
-  static @Nullable String electablePartition(
-      int nodeId, MetadataImage image, Predicate<PartitionImage> among) {
+  private @Nullable String electablePartition(ReportRestore report, MetadataImage image) {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
-        if (among.test(state) && isElectable(nodeId, image, state)) {
+        if (!state.lost() && report.isClaimed(topic, state) && isElectable(nodeId, image, state)) {
           return topic.name() + "-" + state.partition();
         }
       }

@@ -8,7 +8,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.replication.ErasureGate;
 import io.millrace.store.ObjectStore;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +70,7 @@ class ErasureRulesTest {
                 .collect(Collectors.toSet()))
         .containsExactlyInAnyOrder(
             "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
+            "TailCopy.step", // its own unfinished copy
             "DirectoryOpener.recover", // a placeholder without records
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "SetAsideLogs.moveBack", // the rest remove single files
@@ -76,6 +79,12 @@ class ErasureRulesTest {
             "LogCatalog.setAsideOccupant",
             "LogCatalog.takeOutFrom",
             "LogCatalog.unmark");
+  }
+
+  @ArchTest
+  void onlyRolesThatAskTheGateTruncateALog(JavaClasses classes) {
+    assertThat(callers(classes, PartitionLog.class, List.of("truncate")))
+        .isEqualTo(callers(classes, ErasureGate.class, List.of("permitTruncation")));
   }
 
   @ArchTest

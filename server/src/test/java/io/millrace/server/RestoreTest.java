@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -36,8 +37,6 @@ class RestoreTest {
   private Node controller;
   private Node two;
   private Node three;
-  private volatile String waitingFor = "";
-  private volatile CompletableFuture<Void> undone = new CompletableFuture<>();
 
   @AfterEach
   void stopAll() {
@@ -90,12 +89,10 @@ class RestoreTest {
     two.close();
     TestNodes.awaitTrue(() -> state().isr().equals(List.of(2)));
 
-    CompletableFuture<Node> restored = start(2, "backup");
-    awaitWaiting(restored, "other brokers to take over partitions such as t-0");
+    TestNodes.await(start(2, "backup"));
     assertThat(state().hasLeader()).isFalse();
 
     TestNodes.await(start(3, "3"));
-    TestNodes.await(restored);
     assertThat(send()).isEqualTo(3);
   }
 
@@ -111,16 +108,13 @@ class RestoreTest {
     TestNodes.await(two.kill());
 
     for (int attempt = 0; attempt < 2; attempt++) { // a restart is not the operator's decision
-      CompletableFuture<Node> restored = start(2, "backup");
-      awaitWaiting(restored, "the only copy of partitions such as t-0");
-      assertThat(waitingFor).contains("delete " + markOf("backup"));
-      undone = new CompletableFuture<>();
-      restored.cancel(false);
-      TestNodes.await(undone);
+      two.close();
+      two = TestNodes.await(start(2, "backup"));
+      assertThat(state().lost()).isTrue();
     }
-
-    Files.delete(markOf("backup"));
-    TestNodes.await(start(2, "backup"));
+    try (Admin admin = Admin.create(client())) {
+      admin.electLeaders(ElectionType.UNCLEAN, null).all().get();
+    }
     assertThat(send()).isEqualTo(1);
   }
 
@@ -158,11 +152,6 @@ class RestoreTest {
     return directory.resolve(data).resolve(MarkFile.NAME);
   }
 
-  private void awaitWaiting(CompletableFuture<Node> start, String forWhat) {
-    TestNodes.awaitTrue(() -> start.isDone() || waitingFor.contains(forWhat));
-    assertThat(start).isNotDone();
-  }
-
   private CompletableFuture<Node> start(int id, String data) {
     Properties properties = (Properties) first.clone();
     properties.putAll(
@@ -177,20 +166,7 @@ class RestoreTest {
             directory.resolve(data).toString(),
             "replica.lag.time.max.ms",
             "1500"));
-    waitingFor = "";
-    NodeProgress progress =
-        new NodeProgress() {
-          @Override
-          public void waiting(String forWhat) {
-            waitingFor = forWhat;
-          }
-
-          @Override
-          public void undone() {
-            undone.complete(null);
-          }
-        };
-    nodes.add(Node.start(NodeConfig.from(properties), progress));
+    nodes.add(Node.start(NodeConfig.from(properties), NodeProgress.SILENT));
     return nodes.get(nodes.size() - 1);
   }
 

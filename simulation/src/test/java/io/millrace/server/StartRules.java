@@ -17,7 +17,6 @@ import java.util.function.LongPredicate;
 /** Gives the simulation the rules by which a broker starts and purges. One instance is one run. */
 public final class StartRules {
 
-  private final int nodeId;
   private final DataDirectories directories;
   private final StartEvidence evidence;
   private final PurgeRule purges;
@@ -27,7 +26,6 @@ public final class StartRules {
    * @throws NodeStartException if the node refuses to start
    */
   public StartRules(int nodeId, Path home, Clock clock, SplittableRandom random) {
-    this.nodeId = nodeId;
     this.directories = DataDirectories.open(List.of(home), nodeId, random);
     this.evidence = StartEvidence.read(nodeId, directories);
     this.purges = new PurgeRule(clock);
@@ -53,18 +51,6 @@ public final class StartRules {
 
   public boolean isRestored(MetadataImage image, LongPredicate isFromBeforeRecovery) {
     return !evidence.judge(image, isFromBeforeRecovery).withOlderMark().isEmpty();
-  }
-
-  /** Whether a restored broker must not register yet. */
-  public boolean hasClaims(MetadataImage image) {
-    return RestoreCheck.hasClaims(nodeId, image);
-  }
-
-  /** Whether a restored broker must wait for other leaders, or for the operator. */
-  public boolean isElectable(MetadataImage image) {
-    return RestoreCheck.electablePartition(
-            nodeId, image, RestoreCheck.REPLICATED.or(RestoreCheck.ONLY_COPY))
-        != null;
   }
 
   public boolean metadataContinue(MetadataImage image, LongPredicate isFromBeforeRecovery) {

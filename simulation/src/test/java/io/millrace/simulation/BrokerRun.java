@@ -256,13 +256,12 @@ final class BrokerRun {
   }
 
   private void giveUpClaims() {
-    if (!rules.hasClaims(image())) {
+    var report = ReportRestore.of(node.id, rules.directoryId(), Map.of(), image());
+    if (!report.isNeeded(image())) {
       register();
       return;
     }
-    if (!rules.isElectable(image())) {
-      parts().metadata.ask(new ReportRestore(node.id));
-    }
+    parts().metadata.ask(report);
     parts().loop.schedule(this::giveUpClaims, POLL);
   }
 

@@ -38,7 +38,7 @@ final class ClusterLife {
   private static final int ROUNDS = 3;
 
   final SimulatedCluster cluster;
-  final RecordModel model = new RecordModel();
+  final RecordModel model = new RecordModel(id -> machine(id).isServing());
   final List<Machine> machines = new ArrayList<>();
 
   /** The first name of every topic that there has been. */
@@ -55,7 +55,7 @@ final class ClusterLife {
   private final SimulatedQuorumSide quorum;
   private final EventLoop loop;
   private final SplittableRandom random;
-  private final Disasters disasters;
+  final Disasters disasters;
   private MetadataImage image = MetadataImage.EMPTY;
   private MetadataLog.Subscription subscription = () -> {};
   private boolean calm = true;
@@ -91,6 +91,11 @@ final class ClusterLife {
       disasters.strike(round == 0 ? first : any(List.of(Disasters.Kind.values()), random));
       repair();
     }
+    finish();
+  }
+
+  /** Undeletes and reads everything. */
+  void finish() {
     application.ifPresent(Application::end);
     undeleteEverything();
     model.checkTheRest(image);
@@ -103,7 +108,8 @@ final class ClusterLife {
     }
   }
 
-  private void begin() {
+  /** Prepares a cluster in which nothing happens by itself. No machine runs yet. */
+  void prepare() {
     cluster.fate().end();
     cluster.invariants().stopObserving();
     quorum.foul = false;
@@ -111,6 +117,10 @@ final class ClusterLife {
     for (int i = 0; i < SimulatedQuorumSide.VOTERS; i++) {
       quorum.useClock(SimulatedQuorumSide.FIRST_VOTER + i, machines.get(i).node.machineClock());
     }
+  }
+
+  private void begin() {
+    prepare();
     if (random.nextInt(5) > 0) {
       withWrongClock = anyMachine();
       setOneClockWrong(withWrongClock);

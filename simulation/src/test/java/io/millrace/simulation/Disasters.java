@@ -81,7 +81,7 @@ final class Disasters {
     switch (kind) {
       case FILES_DAMAGED -> damageFiles(List.of(life.anyMachine()));
       case FILES_DAMAGED_EVERYWHERE -> damageFiles(life.machines);
-      case DISK_RESTORED -> restoreDisk(life.anyMachine());
+      case DISK_RESTORED -> restoreDisks();
       case DISK_REPLACED -> replaceDisk(life.anyMachine());
       case QUORUM_LOST -> loseQuorum(Set.of(), Set.of());
       case QUORUM_AND_BROKERS_LOST ->
@@ -105,10 +105,19 @@ final class Disasters {
     comeBack(machines);
   }
 
-  private void restoreDisk(Machine machine) {
+  /** Other machines may fail at the same moment, and return from snapshots of other ages. */
+  private void restoreDisks() {
+    List<Machine> restored =
+        someMachines(1 + random.nextInt(2)).stream().map(life::machine).toList();
+    List<Machine> stopped = random.nextInt(3) == 0 ? life.machines : restored;
+    stopped.forEach(machine -> machine.hold(stopped.size() == 1 && random.nextBoolean()));
+    restored.forEach(machine -> restoreDisk(machine, anyCopyOf(machine)));
+    comeBack(stopped);
+  }
+
+  /** The machine must be down. */
+  void restoreDisk(Machine machine, Machine.Copy copy) {
     int id = machine.node.id;
-    machine.hold(random.nextBoolean());
-    Machine.Copy copy = anyCopyOf(machine);
     long generation = generationOf(life.store());
     boolean leavesEvidence =
         life.image().cluster().marksOf(id).values().stream()
@@ -124,16 +133,15 @@ final class Disasters {
         image -> {
           model.harmedLogsAside(id, before::hasKey);
           if (leavesEvidence) {
-            model.harmed(id, topic -> image.topics().topic(topic) == null);
+            model.harmed(id, topic -> true);
           } else {
-            model.harmedSilently(id, topic -> true);
+            model.harmedSilently(id, topic -> true, machine::offsetsOf);
           }
         });
     machine.restore(copy);
-    comeBack(List.of(machine));
   }
 
-  private void replaceDisk(Machine machine) {
+  void replaceDisk(Machine machine) {
     machine.hold(false);
     Machine.Copy before = machine.copy();
     machine.expectHarm(
@@ -198,8 +206,7 @@ final class Disasters {
     }
   }
 
-  private void recoverAndCheckNames(
-      KvView backup, boolean adopt, Set<Integer> wiped, Set<Integer> late) {
+  void recoverAndCheckNames(KvView backup, boolean adopt, Set<Integer> wiped, Set<Integer> late) {
     wiped.forEach(this::excuseLogsAside);
     model.quorumLost(
         wiped,
@@ -285,14 +292,6 @@ final class Disasters {
       return; // nobody could notice it
     }
 
-    if (!older.isEmpty()) {
-      // A limit in docs/reference/recovery.md: a broker with newer records but no newer metadata
-      // would follow the restored leaders.
-      life.machines.stream()
-          .map(one -> one.node.id)
-          .filter(id -> !witnesses.contains(id))
-          .forEach(older::add);
-    }
     older.retainAll(snapshot.disks.keySet());
     if (older.containsAll(witnesses)) {
       older.remove(witnesses.iterator().next());
@@ -308,9 +307,8 @@ final class Disasters {
     }
     cluster.note(
         "the quorum and the disks " + older + " go back to revision " + snapshot.store.revision());
-    List<KvEntry> entries = new ArrayList<>();
-    snapshot.store.forEach(entries::add);
-    life.replaceQuorum(KvSnapshot.of(snapshot.store.revision(), snapshot.store.term(), entries));
+    rewindQuorum(snapshot.store);
+
     long before = model.acknowledged();
     for (int id : older) {
       life.machine(id).restore(Objects.requireNonNull(snapshot.disks.get(id)));
@@ -327,6 +325,12 @@ final class Disasters {
       recover(life.store(), random.nextBoolean(), Set.of());
     }
     model.historiesAreMerged();
+  }
+
+  void rewindQuorum(KvView store) {
+    List<KvEntry> entries = new ArrayList<>();
+    store.forEach(entries::add);
+    life.replaceQuorum(KvSnapshot.of(store.revision(), store.term(), entries));
   }
 
   /**

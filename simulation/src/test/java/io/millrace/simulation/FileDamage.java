@@ -1,7 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.log.LogDirectory;
-import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.partition.LogDamage;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
@@ -46,6 +46,7 @@ final class FileDamage {
   private final boolean wasClean;
   private final Set<Uuid> harmedTopics = new HashSet<>();
   private final Map<String, byte[]> idFiles = new TreeMap<>();
+  private final Set<String> withDamagedEpochs = new TreeSet<>();
   private final Set<Uuid> topicsWithoutId = new HashSet<>();
   private final Set<Uuid> topicsWithoutNote = new HashSet<>();
 
@@ -94,9 +95,12 @@ final class FileDamage {
     machine.restore(now);
   }
 
-  /** Puts the ids of topics back, as the broker's log asks. Returns false if all are in place. */
-  boolean repairTopicIds() {
-    if (idFiles.isEmpty()) {
+  /**
+   * Puts the ids of topics back, and has the epochs read again, as the manual says. Returns false
+   * if there is nothing to repair.
+   */
+  boolean repairFiles() {
+    if (idFiles.isEmpty() && withDamagedEpochs.isEmpty()) {
       return false;
     }
     machine.hold(true);
@@ -112,6 +116,12 @@ final class FileDamage {
           }
         });
     idFiles.clear();
+    for (String log : withDamagedEpochs) {
+      if (files.remove(log + "/" + LogDamage.FILE) != null) {
+        files.remove(log + "/" + EPOCHS_FILE);
+      }
+    }
+    withDamagedEpochs.clear();
     machine.restore(repaired);
     machine.release();
     return true;
@@ -129,10 +139,11 @@ final class FileDamage {
     model.damagedNotes(id, topicsWithoutNote::contains);
     if (wasClean) {
       model.harmed(id, harmedTopics::contains);
-      model.harmedSilently(id, topicsWithUnknownEnd::contains);
+      model.harmedSilently(id, topicsWithUnknownEnd::contains, machine::offsetsOf);
     } else {
       // Nothing may show how far the last writes before the crash went.
-      model.harmedSilently(id, topic -> harmedJournal || harmedTopics.contains(topic));
+      model.harmedSilently(
+          id, topic -> harmedJournal || harmedTopics.contains(topic), machine::offsetsOf);
     }
   }
 
@@ -158,34 +169,15 @@ final class FileDamage {
     Uuid topic = topicOf(files, log);
     byte[] id = Objects.requireNonNull(files.get(log + "/" + ID_FILE)).clone();
     boolean isSameLog = Objects.equals(topic, topicOf(older.logs().files(), log));
-    Map<String, byte @Nullable []> stale =
-        new TreeMap<>(isSameLog ? older.logs().files() : Map.of());
-    if (mayHaveOneBatchInItsLastEpoch(log, topic)) {
-      stale.remove(log + "/" + EPOCHS_FILE);
-    }
-    String path = damageOne(files, stale, log + "/");
+    String path = damageOne(files, isSameLog ? older.logs().files() : Map.of(), log + "/");
     if (path.endsWith(".log")) {
       noteLossIn(log, topic);
+    } else if (path.endsWith(EPOCHS_FILE)) {
+      withDamagedEpochs.add(log);
     } else if (path.endsWith(ID_FILE)) {
       noteIdOf(log, topic, id);
     } else if (log.startsWith("stray.") && path.endsWith(NOTE_FILE)) {
       topicsWithoutNote.add(Objects.requireNonNull(topic));
-    }
-  }
-
-  /** A limit in the manual: with a stale file of epochs, that batch would look damaged. */
-  private boolean mayHaveOneBatchInItsLastEpoch(String log, @Nullable Uuid topic) {
-    byte[] file = now.logs().files().get(log + "/" + EPOCHS_FILE);
-    if (file == null || isClosed(log)) {
-      return false;
-    }
-    int partition = Integer.parseInt(log.substring(log.lastIndexOf('-') + 1));
-    long end = model.ends().getOrDefault(new Place(Objects.requireNonNull(topic), partition), 0L);
-    try {
-      LeaderEpochs epochs = LeaderEpochs.decode(file);
-      return epochs.epochAt(end - 2) < epochs.latest();
-    } catch (IllegalArgumentException damagedBefore) {
-      return false;
     }
   }
 

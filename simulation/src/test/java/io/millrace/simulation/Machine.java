@@ -1,8 +1,8 @@
 package io.millrace.simulation;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
 import java.io.IOException;
@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,21 +51,18 @@ final class Machine implements SimulatedNode.Startup {
     }
   }
 
-  /**
-   * What a fault has done to the disk since the broker last registered.
-   *
-   * @param undo the files from before the fault
-   * @param tell tells the model, with the metadata in which the broker has registered again
-   */
-  private record Harm(Copy undo, Consumer<MetadataImage> tell) {}
-
   final SimulatedNode node;
   private final SimulatedCluster cluster;
   private final List<Machine> all;
   private final Path home;
   private final SplittableRandom random;
   private @Nullable BrokerRun run;
-  private @Nullable Harm harm;
+
+  /**
+   * Tells the model what a fault has done, with the metadata in which the broker has registered
+   * again.
+   */
+  private @Nullable Consumer<MetadataImage> harm;
 
   /** Whether a disaster decides when this machine stops and starts. */
   boolean held;
@@ -139,33 +137,27 @@ final class Machine implements SimulatedNode.Startup {
 
   /** Call before the files change. */
   void expectHarm(Consumer<MetadataImage> tell) {
-    harm = new Harm(copy(), tell);
+    harm = tell;
   }
 
   private void registered(MetadataImage image) {
     if (harm != null) {
-      harm.tell.accept(image);
+      harm.accept(image);
       harm = null;
     }
   }
 
   /**
-   * For a broker that the cluster does not admit. Puts back the files from before the fault, or
-   * else acts as {@code broker remove --force}.
+   * The offsets in the open log of a partition. A closed or damaged log is not known to have any.
    */
-  void rejoin() {
-    if (harm != null) {
-      crash();
-      cluster.reach("newest files put back");
-      restore(harm.undo);
-      harm = null;
-    } else if (node.metadata().isRefused()) {
-      crash();
-      cluster.reach("broker removed by force");
-      cluster.ask(new UnregisterBroker(node.id));
-      cluster.time().runFor(TimeUnit.MILLISECONDS.toNanos(250));
+  Predicate<Long> offsetsOf(Place place) {
+    for (PartitionLog log : node.logs()) {
+      if (place.equals(new Place(log.id().topicId(), log.id().partition()))
+          && log.damage() == null) {
+        return offset -> offset >= log.logStartOffset() && offset < log.logEndOffset();
+      }
     }
-    startIfDown();
+    return offset -> false;
   }
 
   Copy copy() {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -87,7 +88,7 @@ final class Operator {
       } else if (purgedLogs().isEmpty() && checkReplicas()) {
         return;
       }
-      acceptLosses(PartitionImage::lost);
+      acceptLosses(state -> state.lost() && !state.loss().accepted());
       if (now() - lastRemedy > PATIENCE) {
         useStrongerRemedy(health);
         lastRemedy = now();
@@ -169,7 +170,7 @@ final class Operator {
           if (state.lost()) {
             model.checkMayBeLost(place);
           }
-          model.acceptLoss(place);
+          model.acceptLoss(place, bestCopy(topic, state));
           cluster.ask(
               new ElectLeaders(
                   true, List.of(new ElectLeaders.Partition(topic.name(), state.partition()))));
@@ -178,15 +179,33 @@ final class Operator {
     }
   }
 
+  /** What a replica has whose log is both the newest and the longest; nothing if there is none. */
+  private Content bestCopy(TopicImage topic, PartitionImage state) {
+    List<PartitionLog> logs =
+        state.replicas().stream()
+            .filter(id -> life.image().cluster().serves(id, topic.id(), state.partition()))
+            .map(id -> cluster.replica(id, topic.id(), state.partition()))
+            .filter(Objects::nonNull)
+            .map(ReplicatedPartition::log)
+            .toList();
+    for (PartitionLog log : logs) {
+      if (logs.stream()
+          .allMatch(
+              other ->
+                  other.logEndOffset() <= log.logEndOffset()
+                      && lastEpoch(other) <= lastEpoch(log))) {
+        return Objects.requireNonNullElse(read(log), Content.NONE);
+      }
+    }
+    return Content.NONE;
+  }
+
+  private static int lastEpoch(PartitionLog log) {
+    return log.localTier().epochAt(log.logEndOffset() - 1);
+  }
+
   private void useStrongerRemedy(HealthReport health) {
-    List<Machine> waiting = life.machines.stream().filter(one -> !one.isServing()).toList();
-    if (!waiting.isEmpty()) {
-      waiting.stream()
-          .filter(
-              one ->
-                  one.run().stage() == BrokerRun.Stage.RESTORED || one.node.metadata().isRefused())
-          .forEach(Machine::rejoin);
-    } else if (!repairTopicIds()) {
+    if (life.machines.stream().allMatch(Machine::isServing) && !repairFiles()) {
       if (health.has(Check.LAST_COPY_UNREADABLE)) {
         acceptLosses(state -> !state.hasLeader());
       }
@@ -205,11 +224,11 @@ final class Operator {
     }
   }
 
-  /** Returns false if all ids are in place. */
-  private boolean repairTopicIds() {
+  /** Returns false if no file needs a repair by hand. */
+  private boolean repairFiles() {
     boolean any = false;
     for (FileDamage damage : damages) {
-      any |= damage.repairTopicIds();
+      any |= damage.repairFiles();
     }
     return any;
   }

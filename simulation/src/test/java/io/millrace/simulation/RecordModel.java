@@ -9,6 +9,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.simulation.Invariants.Place;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,11 +19,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
  * Knows which records were acknowledged or read, and what anyone has asked to delete. Every other
- * record must keep its offset, unless a fault has excused it. Each key is written once, and may
+ * record must keep its offset, unless an {@link Excuse} applies. Each key is written once, and may
  * later get one tombstone.
  */
 final class RecordModel {
@@ -54,6 +57,9 @@ final class RecordModel {
     /** Its offset may be used again. Unless it may be lost, it is then in a log that is aside. */
     boolean mayBeDisplaced;
 
+    /** The brokers from whose logs a fault may have removed this record. */
+    final Set<Integer> removedFrom = new TreeSet<>();
+
     Entry(Item item) {
       this.item = item;
     }
@@ -67,6 +73,20 @@ final class RecordModel {
 
     /** The brokers whose logs a fault may have changed since all replicas were last read. */
     final Set<Integer> harmed = new TreeSet<>();
+
+    /** Those of them whose harm has left no evidence. */
+    final Set<Integer> harmedSilently = new TreeSet<>();
+
+    /** The brokers whose disks have looked restored since all replicas were last read. */
+    final Set<Integer> distrusted = new TreeSet<>();
+
+    int leader = PartitionImage.NO_LEADER;
+
+    /** Whether the partition became lost while its topic was in service, and has been so since. */
+    boolean wasLostInService;
+
+    /** Whether the quorum was lost since all replicas were last read. */
+    boolean isRecovering;
 
     /** The brokers that have ever had a replica. */
     final Set<Integer> holders = new TreeSet<>();
@@ -140,6 +160,20 @@ final class RecordModel {
   private boolean hasFoundDisplaced;
   private long acknowledged;
   private Consumer<Uuid> onExcuse = topicId -> {};
+  private final Set<Excuse> allowed = EnumSet.allOf(Excuse.class);
+  private final IntPredicate isServing;
+
+  /**
+   * @param isServing accepts the brokers that run now
+   */
+  RecordModel(IntPredicate isServing) {
+    this.isServing = isServing;
+  }
+
+  /** Lets a test show that an excuse is needed. */
+  void refuse(Excuse excuse) {
+    allowed.remove(excuse);
+  }
 
   // ---- what clients and the operator do
 
@@ -189,9 +223,27 @@ final class RecordModel {
     return purged;
   }
 
-  /** The operator allows the offsets of lost records to be used again. */
-  void acceptLoss(Place place) {
-    partition(place).entries.values().forEach(entry -> entry.mayBeDisplaced |= entry.mayBeLost);
+  /**
+   * The operator allows the offsets of lost records to be used again.
+   *
+   * @param best what the running replica with the newest and longest log has; it must stay
+   */
+  void acceptLoss(Place place, Content best) {
+    best.items.forEach(
+        (offset, item) -> {
+          Entry entry = partition(place).entries.get(offset);
+          if (entry != null && entry.item.equals(item)) {
+            entry.mayBeLost = false;
+            entry.removedFrom.clear();
+          }
+        });
+    reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
+  }
+
+  private void reuseLostOffsets(Excuse excuse, Place place) {
+    if (allowed.contains(excuse)) {
+      partition(place).entries.values().forEach(entry -> entry.mayBeDisplaced |= entry.mayBeLost);
+    }
   }
 
   // ---- the metadata
@@ -203,9 +255,21 @@ final class RecordModel {
     for (TopicImage topic : keptTopics(image)) {
       kept.add(topic.id());
       for (PartitionImage state : topic.partitions()) {
-        Partition partition = partition(new Place(topic.id(), state.partition()));
-        partition.electable = new TreeSet<>(state.isr());
-        partition.electable.addAll(state.eligible());
+        Place place = new Place(topic.id(), state.partition());
+        Partition partition = partition(place);
+        PartitionImage last = previous.topics().partition(topic.id(), state.partition());
+        partition.wasLostInService =
+            state.lost()
+                && (partition.wasLostInService
+                    || (last != null && !last.lost() && !partition.isRecovering));
+        if (!partition.wasLostInService) { // the ISR of a lost partition promises nothing
+          partition.electable = new TreeSet<>(state.isr());
+          partition.electable.addAll(state.eligible());
+        }
+        observeLeader(
+            place,
+            isInService(image, topic.id()) ? state.leader() : PartitionImage.NO_LEADER,
+            image);
         partition.holders.addAll(state.replicas());
         partition.wasUndeletedAsLost |=
             state.lost() && isInService(image, topic.id()) && !isInService(previous, topic.id());
@@ -221,6 +285,26 @@ final class RecordModel {
         purged.add(id);
       }
     }
+  }
+
+  private void observeLeader(Place place, int leader, MetadataImage image) {
+    Partition partition = partition(place);
+    if (leader != partition.leader
+        && partition.harmedSilently.contains(leader)
+        && partition.electable.stream()
+            .noneMatch(
+                id ->
+                    !partition.harmed.contains(id)
+                        && isServing.test(id)
+                        && image.cluster().serves(id, place.topicId(), place.partition()))) {
+      excuse(
+          Excuse.INTACT_COPIES_DOWN,
+          place,
+          entry -> entry.removedFrom.contains(leader),
+          true,
+          true);
+    }
+    partition.leader = leader;
   }
 
   /** The metadata go back to this image. */
@@ -251,28 +335,45 @@ final class RecordModel {
   /** A broker's logs of some topics may lack records, in a way that the cluster can notice. */
   void harmed(int broker, Predicate<Uuid> topics) {
     everHarmed.add(broker);
-    partitions.forEach(
-        (place, partition) -> {
-          if (topics.test(place.topicId())) {
-            partition.harmed.add(broker);
-            partition.doubt(broker);
-            if (partition.hasLostEveryCopy()) {
-              // Without metadata, nothing shows that an older replica is incomplete.
-              excuse(place, true, !kept.contains(place.topicId()));
-            }
-          }
-        });
+    placesOf(topics).forEach(place -> harm(broker, place, offset -> false));
   }
 
-  /** The same for harm that leaves no evidence, such as the loss of the journal's last writes. */
-  void harmedSilently(int broker, Predicate<Uuid> topics) {
-    harmed(broker, topics);
-    partitions.forEach(
-        (place, partition) -> {
-          if (topics.test(place.topicId()) && partition.electable.contains(broker)) {
-            excuse(place, true, true);
+  /**
+   * The same for harm that leaves no evidence, such as the loss of the journal's last writes.
+   *
+   * @param left the offsets that the broker still has
+   */
+  void harmedSilently(int broker, Predicate<Uuid> topics, Function<Place, Predicate<Long>> left) {
+    for (Place place : placesOf(topics)) {
+      partition(place).harmedSilently.add(broker);
+      harm(broker, place, left.apply(place));
+    }
+    everHarmed.add(broker);
+  }
+
+  private List<Place> placesOf(Predicate<Uuid> topics) {
+    return partitions.keySet().stream().filter(place -> topics.test(place.topicId())).toList();
+  }
+
+  private void harm(int broker, Place place, Predicate<Long> isLeft) {
+    Partition partition = partition(place);
+    partition.harmed.add(broker);
+    partition.doubt(broker);
+    partition.entries.forEach(
+        (offset, entry) -> {
+          if (!isLeft.test(offset)) {
+            entry.removedFrom.add(broker);
           }
         });
+    if (partition.hasLostEveryCopy()) {
+      // Without metadata, nothing shows that an older replica is incomplete.
+      excuse(
+          Excuse.EVERY_COPY_HARMED,
+          place,
+          entry -> !Collections.disjoint(entry.removedFrom, partition.electable),
+          true,
+          !kept.contains(place.topicId()));
+    }
   }
 
   /** A broker's logs of some topics have lost their topic ids. Excuses no record. */
@@ -296,14 +397,17 @@ final class RecordModel {
           if (topics.test(place.topicId())
               && !kept.contains(place.topicId())
               && partition.holders.contains(broker)) {
-            excuse(place, false, true);
+            excuse(Excuse.RECOVERY_WITHOUT_COPY, place, entry -> true, false, true);
           }
         });
   }
 
   /** The cluster takes a broker's disk for a restored one, although it has all its records. */
   void looksRestored(int broker) {
-    partitions.values().forEach(partition -> partition.doubt(broker));
+    for (Partition partition : partitions.values()) {
+      partition.doubt(broker);
+      partition.distrusted.add(broker);
+    }
   }
 
   /**
@@ -312,7 +416,9 @@ final class RecordModel {
    * @param hadKey whether the broker's disk had a record before the fault
    */
   void harmedLogsAside(int broker, Predicate<String> hadKey) {
-    displaced.keySet().removeIf(hadKey);
+    if (allowed.contains(Excuse.SET_ASIDE_COPY_HARMED)) {
+      displaced.keySet().removeIf(hadKey);
+    }
     withHarmedLogsAside.add(broker);
   }
 
@@ -329,6 +435,7 @@ final class RecordModel {
     for (Place place : partitions.keySet()) {
       Partition partition = partition(place);
       partition.harmed.addAll(wiped);
+      partition.isRecovering = true;
       partition.harmed.addAll(older);
       partition.isInDoubt |= partition.wasEverInDoubt; // the backup may be older than the repair
       partition.harmed.forEach(partition::doubt);
@@ -336,9 +443,15 @@ final class RecordModel {
       if (partition.electable.stream()
           .allMatch(id -> partition.harmed.contains(id) || late.contains(id))) {
         // An older log can pass for the newest, but no log at all cannot.
-        excuse(place, partition.hasLostEveryCopy(), hasAnyLog.test(place));
+        excuse(
+            Excuse.RECOVERY_WITHOUT_COPY,
+            place,
+            entry -> true,
+            partition.hasLostEveryCopy(),
+            hasAnyLog.test(place));
       } else if (partition.mayLackRecords && partition.wasUndeletedAsLost) {
-        acceptLoss(place); // only the lost metadata knew that its empty logs are incomplete
+        // Only the lost metadata knew that the empty logs are incomplete.
+        reuseLostOffsets(Excuse.RECOVERY_WITHOUT_COPY, place);
       }
     }
   }
@@ -354,6 +467,9 @@ final class RecordModel {
 
   /** From these ends on, two histories may write. Lasts until {@link #historiesAreMerged}. */
   void historiesPartAt(Map<Place, Long> ends) {
+    if (!allowed.contains(Excuse.TWO_HISTORIES)) {
+      return;
+    }
     twoHistories = true;
     partitions.keySet().forEach(place -> onExcuse.accept(place.topicId()));
     partitions.forEach(
@@ -366,7 +482,11 @@ final class RecordModel {
     twoHistories = false;
   }
 
-  private void excuse(Place place, boolean lost, boolean displaced) {
+  private void excuse(
+      Excuse excuse, Place place, Predicate<Entry> records, boolean lost, boolean displaced) {
+    if (!allowed.contains(excuse)) {
+      return;
+    }
     if (lost || displaced) {
       onExcuse.accept(place.topicId());
     }
@@ -374,8 +494,10 @@ final class RecordModel {
     partition.mayLackRecords |= lost;
     partition.mayLackMarkers |= lost;
     for (Entry entry : partition.entries.values()) {
-      entry.mayBeLost |= lost;
-      entry.mayBeDisplaced |= displaced;
+      if (records.test(entry)) {
+        entry.mayBeLost |= lost;
+        entry.mayBeDisplaced |= displaced;
+      }
     }
   }
 
@@ -394,6 +516,13 @@ final class RecordModel {
   /** Fails if the cluster calls a partition lost although no fault explains that. */
   void checkMayBeLost(Place place) {
     Partition partition = partition(place);
+    if (partition.wasLostInService
+        && partition.electable.stream()
+            .anyMatch(id -> !partition.harmed.contains(id) && !partition.distrusted.contains(id))) {
+      throw violated(
+          "bestCopyWins",
+          place + " waits for the operator, although one of " + partition.electable + " is intact");
+    }
     if (!partition.isInDoubt
         && !hasLostEveryCopy(place)
         && !askedToPurge.contains(place.topicId())
@@ -441,10 +570,14 @@ final class RecordModel {
           Entry entry = put(place, offset, item);
           entry.mayBeLost = false;
           entry.mayBeDisplaced = false;
+          entry.removedFrom.clear();
           hasFoundDisplaced |= displaced.remove(item.key) != null;
         });
     Partition partition = partition(place);
     partition.harmed.clear();
+    partition.distrusted.clear();
+    partition.harmedSilently.clear();
+    partition.isRecovering = false;
     partition.withoutId.clear();
     partition.overwritten.clear();
     partition.wasDeleted = false;

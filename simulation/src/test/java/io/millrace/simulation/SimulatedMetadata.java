@@ -53,7 +53,7 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
   private MetadataImage image = MetadataImage.EMPTY;
   private long epoch = -1;
   private long leaseFrom;
-  private boolean refused;
+
   private boolean abandoned;
   private boolean fenced = true;
 
@@ -91,11 +91,6 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
       beat(directory);
       loop.schedule(() -> register(directory), BEAT_NANOS);
     }
-  }
-
-  /** Whether the controller has rejected the last registration. */
-  boolean isRefused() {
-    return refused;
   }
 
   boolean isRegisteredIn(MetadataImage some) {
@@ -154,7 +149,6 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
           .ask(life, request)
           .thenAccept(
               r -> {
-                refused = r.result().error() == ErrorCode.INVALID_REGISTRATION;
                 if (r.result().isOk() && life.alive) {
                   epoch = r.epoch();
                   fenced = true;

@@ -18,6 +18,7 @@ import io.millrace.log.storage.LogFile;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.FetcherSource;
+import io.millrace.replication.LogEndReporter;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicaContext;
 import io.millrace.replication.ReplicatedPartition;
@@ -351,6 +352,9 @@ final class SimulatedNode {
     metadata.value =
         new SimulatedMetadata(
             life, quorum, loop(life, "metadata", () -> 0), clock, Uuid.random(random), registry);
+    metadata.value.addListener(
+        new LogEndReporter(
+            context, registry, metadata.value::ask, loop(life, "log-ends", () -> 0)));
     if (startup == null) {
       metadata.value.join();
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -224,6 +225,20 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   /** Whether nothing is known about the logs in this directory. */
   boolean isUnread() {
     return isUnread;
+  }
+
+  @Override
+  public CompletableFuture<Void> setAsideFrom(
+      SegmentedLog log, long offset, BooleanSupplier isWanted) {
+    return new TailCopy(
+            log,
+            offset,
+            () -> isOnline() && !stopped && isWanted.getAsBoolean(),
+            storage,
+            disk,
+            catalog.setAsideLogs(),
+            clock)
+        .start();
   }
 
   /** The catalog that looks up, creates and deletes its logs by name. */

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager; any thread
- * reads.
+ * The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager, or by a
+ * {@link TailCopy}; any thread reads.
  */
 final class SetAsideLogs {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
@@ -108,7 +108,7 @@ final class SetAsideLogs {
    *
    * @param closed completes when its files are closed
    */
-  void add(
+  synchronized void add(
       String directory,
       OffsetsCheckpoint.Entry known,
       long endOffset,
@@ -211,7 +211,7 @@ final class SetAsideLogs {
     }
   }
 
-  private void remove(SetAsideDirectory log) {
+  private synchronized void remove(SetAsideDirectory log) {
     entries.remove(SetAsideDirectory.Key.of(log.id()));
     if (log.reason() == Reason.SUPERSEDED) {
       retiredIds.add(log.id().topicId());

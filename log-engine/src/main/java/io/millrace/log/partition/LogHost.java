@@ -2,13 +2,16 @@ package io.millrace.log.partition;
 
 import io.millrace.api.Internal;
 import io.millrace.log.DiskSpace;
+import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** Services of a directory for its logs. Called on the append loop. */
 public interface LogHost {
@@ -44,6 +47,14 @@ public interface LogHost {
    * service. Any thread.
    */
   void onFlushLoop(DiskWork work);
+
+  /** See {@link SegmentedLog#setAsideFrom}. */
+  @Internal
+  default CompletableFuture<Void> setAsideFrom(
+      SegmentedLog log, long offset, BooleanSupplier isWanted) {
+    return CompletableFuture.failedFuture(
+        new LogStorageException(this + " cannot set records aside"));
+  }
 
   /** Where reads for clients wait for the disk. */
   Executor readers();

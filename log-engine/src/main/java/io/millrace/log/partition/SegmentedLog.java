@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -327,6 +328,11 @@ public final class SegmentedLog implements PartitionLog {
             host.flushSoon(this);
           }
         });
+  }
+
+  @Override
+  public CompletableFuture<Void> setAsideFrom(long offset, BooleanSupplier isWanted) {
+    return host.setAsideFrom(this, offset, isWanted);
   }
 
   @Override

@@ -133,6 +133,11 @@ final class BrokerSessions {
     return session != null && session.connection != NONE && session.deadline - now > 0;
   }
 
+  /** Whether the broker is connected, and was heard within the last half of a session. */
+  boolean isFresh(int brokerId, long now) {
+    return isConnected(brokerId, now + ttlNanos / 2);
+  }
+
   /** Whether the session of this registration has not ended. */
   boolean isAlive(Owner owner, long now) {
     Session session = byBroker.get(owner.brokerId);

@@ -16,7 +16,9 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ClusterRecord;
+import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.ControlDecision;
 import io.millrace.metadata.request.ControlledShutdown;
@@ -24,6 +26,7 @@ import io.millrace.metadata.request.ControllerEvent;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DecisionContext;
+import io.millrace.metadata.request.ElectLeaders;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.ReadBackup;
@@ -31,6 +34,8 @@ import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportPeers;
 import io.millrace.metadata.request.ReportSizes;
+import io.millrace.metadata.request.UndeleteTopic;
+import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -96,6 +101,7 @@ public final class Controller implements AutoCloseable {
   private boolean closed;
   private @Nullable SlowBrokers slowBrokers;
   private @Nullable LogComparison comparison;
+  private BestCopyElections elections;
   private long nextSessionCheck;
   private EventLoop.@Nullable Timer sessionTimer;
   private EventLoop.@Nullable Timer throttleTimer;
@@ -164,6 +170,12 @@ public final class Controller implements AutoCloseable {
             log::view,
             clock::wallMillis,
             features::of);
+    this.elections = newElections();
+  }
+
+  private BestCopyElections newElections() {
+    return new BestCopyElections(
+        clock, config.sessions().timeout().toNanos(), context, this::writeUnreviewed);
   }
 
   /** Starts to follow the log. Call once. */
@@ -298,6 +310,7 @@ public final class Controller implements AutoCloseable {
     if (request instanceof ReportLogs report && comparison != null) {
       comparison.take(report, image);
     }
+    elections.take(request, image);
     DecisionContext given =
         request instanceof ReadBackup page
             ? context.withStore(backups.storeFor(page, log.view()))
@@ -330,10 +343,9 @@ public final class Controller implements AutoCloseable {
               if (error != null) {
                 answer.completeExceptionally(error);
               } else if (active && request.waitsForBrokers()) {
-                revisions
-                    .reached(reply.revision(), clock.monotonicNanos())
-                    .runAfterBoth(operation.audited(), () -> answer.complete(reply));
-                checkRevisions();
+                afterElections(request, reply)
+                    .thenAccept(last -> answerAfterBrokers(last, operation.audited(), answer))
+                    .exceptionally(TaskFailures::reportIfBug);
               } else {
                 carryOut(request, reply, operation.audited(), answer);
               }
@@ -344,12 +356,37 @@ public final class Controller implements AutoCloseable {
     }
   }
 
+  /** Whoever forces an election or undeletes a topic expects a leader when the answer arrives. */
+  private <R extends ControllerResponse> CompletableFuture<Reply<R>> afterElections(
+      ControllerRequest<R> request, Reply<R> reply) {
+    boolean elects =
+        request instanceof UnregisterBroker
+            || request instanceof UndeleteTopic
+            || request instanceof AdoptTopic
+            || (request instanceof ElectLeaders elect && elect.unclean());
+    return elects
+        ? elections.finished().thenApply(done -> new Reply<>(reply.response(), image.revision()))
+        : CompletableFuture.completedFuture(reply);
+  }
+
+  private <R> void answerAfterBrokers(
+      Reply<R> reply, CompletableFuture<Void> audited, CompletableFuture<Reply<R>> answer) {
+    revisions
+        .reached(reply.revision(), clock.monotonicNanos())
+        .runAfterBoth(audited, () -> answer.complete(reply));
+    checkRevisions();
+  }
+
   @SuppressWarnings("unchecked") // R is the response of ControlledShutdown
   private <R extends ControllerResponse> ControlDecision<R> decide(
       ControllerRequest<R> request, MetadataImage now, DecisionContext given) {
-    return request instanceof ControlledShutdown stop
-        ? (ControlDecision<R>) stop.decideWith(now, leaders.readiness())
-        : request.decide(now, given);
+    ControlDecision<R> decision =
+        request instanceof ControlledShutdown stop
+            ? (ControlDecision<R>) stop.decideWith(now, leaders.readiness())
+            : request.decide(now, given);
+    // A move can end with a leader that has only just joined the ISR, on the word of its
+    // predecessor.
+    return request instanceof AlterPartition ? decision : elections.review(now, decision);
   }
 
   private <R extends ControllerResponse> void carryOut(
@@ -415,6 +452,7 @@ public final class Controller implements AutoCloseable {
           response.epoch(),
           request.incarnation());
       sessions.touch(request.brokerId(), response.epoch(), connection, clock.monotonicNanos());
+      elections.registered(request);
       warnOfLocalhost();
     }
   }
@@ -464,6 +502,7 @@ public final class Controller implements AutoCloseable {
     }
     leaders.clear();
     balancing.clear();
+    elections = newElections();
     writer.activate(term);
     slowBrokers = new SlowBrokers(log, clock, this::write, leaders, term);
     slowBrokers.takeOver();
@@ -481,6 +520,7 @@ public final class Controller implements AutoCloseable {
     }
     active = false;
     LOG.info("Controller inactive, reason={} revision={}", reason, image.revision());
+    elections.endTerm();
     sessions.clear();
     revisions.clear();
     leaders.clear();
@@ -609,6 +649,7 @@ public final class Controller implements AutoCloseable {
         fence(owner, sessions.isDisconnected(owner) ? "no connection" : "no heartbeat");
       }
     }
+    elections.check();
     leaders.check(image);
     if (slowBrokers != null) {
       slowBrokers.check(image);
@@ -637,13 +678,22 @@ public final class Controller implements AutoCloseable {
                     sessions.isAlive(owner, clock.monotonicNanos())
                         ? List.of()
                         : Elections.fence(
-                            now, owner.brokerId(), owner.epoch(), leaders.readiness()),
+                            now,
+                            owner.brokerId(),
+                            owner.epoch(),
+                            leaders.readiness(),
+                            id -> sessions.isFresh(id, clock.monotonicNanos())),
                     owner))
         .whenComplete((reply, error) -> fencing.remove(owner.brokerId()))
         .exceptionally(TaskFailures::reportIfBug);
   }
 
   private <R> CompletableFuture<Reply<R>> write(
+      ControllerEvent event, Function<MetadataImage, ControlDecision<R>> decide) {
+    return writeUnreviewed(event, now -> elections.review(now, decide.apply(now)));
+  }
+
+  private <R> CompletableFuture<Reply<R>> writeUnreviewed(
       ControllerEvent event, Function<MetadataImage, ControlDecision<R>> decide) {
     Operation<R> operation = new Operation<>(event.operation(), decide);
     if (!writer.submit(operation)) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,9 @@ public enum Feature {
    * level in force, because earlier releases can still join.
    */
   public static final String UNDELETE = "millrace.undelete";
+
+  /** Like {@link #UNDELETE}, for a node that reports the ends of its logs for an election. */
+  @Internal public static final String LOG_ENDS = "millrace.log.ends";
 
   private static final String OWN_PREFIX = "millrace.";
 
@@ -108,6 +112,7 @@ public enum Feature {
       levels.put(feature.key, feature.highest);
     }
     levels.put(UNDELETE, 1);
+    levels.put(LOG_ENDS, 1);
     return levels;
   }
 

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param partitionEpoch incremented on each change of this state
  * @param reassignment the move in progress, or null
  * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
- *     all committed records, because the high watermark waits for them. There are none while the
- *     ISR is a majority of the replicas. See docs/design/replication.md.
+ *     all committed records, because the high watermark waits for them. The leader gives them up
+ *     when the ISR is large enough. See docs/design/replication.md.
  * @param wiped the replicas that may have lost their records, and have not been in sync since.
  *     Excludes ISR members and brokers without a replica
  * @param remote what is in remote storage. It changes without a new partition epoch, so that
  *     uploads do not invalidate the leader's proposals for the ISR
  * @param lost whether no replica is known to have all committed records. The ISR then names the
- *     best copies that are left. Any leader could reuse offsets, so only an unclean election ends
- *     this state
+ *     best copies that are left. Any leader could reuse offsets, so only an unclean election or the
+ *     return of the missing directory ends this state
  */
 public record PartitionImage(
     int partition,
@@ -41,9 +41,38 @@ public record PartitionImage(
     List<Integer> eligible,
     List<Integer> wiped,
     RemoteLog remote,
-    @Internal boolean lost) {
+    @Internal boolean lost,
+    @Internal Loss loss) {
 
   public static final int NO_LEADER = -1;
+
+  /** A partition about whose losses nothing more is known. */
+  public PartitionImage(
+      int partition,
+      List<Integer> replicas,
+      List<Integer> isr,
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      @Nullable Reassignment reassignment,
+      List<Integer> eligible,
+      List<Integer> wiped,
+      RemoteLog remote,
+      boolean lost) {
+    this(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        reassignment,
+        eligible,
+        wiped,
+        remote,
+        lost,
+        Loss.NONE);
+  }
 
   /** A partition that is not lost. */
   public PartitionImage(
@@ -111,6 +140,9 @@ public record PartitionImage(
     isr = List.copyOf(isr);
     eligible = List.copyOf(eligible);
     lost = lost && leader == NO_LEADER;
+    if (!lost) {
+      loss = isr.size() == replicas.size() ? Loss.NONE : Loss.since(loss.uncleanEpoch());
+    }
     wiped =
         wiped.isEmpty()
             ? List.of()
@@ -210,7 +242,8 @@ public record PartitionImage(
         eligibleBeside(newIsr),
         wiped,
         remote,
-        lost);
+        lost,
+        loss);
   }
 
   private List<Integer> eligibleBeside(List<Integer> newIsr) {
@@ -257,7 +290,8 @@ public record PartitionImage(
         newEligible,
         newWiped,
         remote,
-        lost);
+        lost,
+        loss);
   }
 
   /**
@@ -283,7 +317,8 @@ public record PartitionImage(
         eligible.stream().filter(newReplicas::contains).toList(),
         wiped,
         remote,
-        lost);
+        lost,
+        loss);
   }
 
   /**
@@ -304,7 +339,60 @@ public record PartitionImage(
         List.of(),
         wiped,
         remote,
-        true);
+        true,
+        Loss.since(loss.uncleanEpoch()));
+  }
+
+  /** The next state of a lost partition whose complete copy is back. */
+  @Internal
+  public PartitionImage asFoundOn(int broker) {
+    return new PartitionImage(
+        partition,
+        replicas,
+        List.of(broker),
+        NO_LEADER,
+        leaderEpoch,
+        partitionEpoch + 1,
+        reassignment,
+        List.of(),
+        wiped,
+        remote,
+        false,
+        loss);
+  }
+
+  /** The next state, with other knowledge about lost records. */
+  @Internal
+  public PartitionImage withLoss(Loss newLoss) {
+    return new PartitionImage(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch + 1,
+        reassignment,
+        eligible,
+        wiped,
+        remote,
+        lost,
+        newLoss);
+  }
+
+  /** Whether a replica is known to have all committed records. */
+  @Internal
+  public boolean isElectable(int broker) {
+    return !lost && (isr.contains(broker) || eligible.contains(broker));
+  }
+
+  /**
+   * The next state, with these eligible replicas beside the ISR; the same object if nothing
+   * changes.
+   */
+  @Internal
+  public PartitionImage withEligible(IntPredicate complete) {
+    List<Integer> all = without(replicas, isr).stream().filter(complete::test).toList();
+    return all.equals(eligible) ? this : withMarks(all, wiped);
   }
 
   public PartitionImage withRemote(RemoteLog newRemote) {
@@ -319,7 +407,8 @@ public record PartitionImage(
         eligible,
         wiped,
         newRemote,
-        lost);
+        lost,
+        loss);
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
@@ -335,6 +424,7 @@ public record PartitionImage(
         eligible,
         wiped,
         remote,
-        lost);
+        lost,
+        loss);
   }
 }

@@ -27,40 +27,63 @@ public final class Elections {
    * registered again under another epoch.
    */
   public static List<MetadataChange> fence(MetadataImage image, int id, long epoch) {
-    return fence(image, id, epoch, Readiness.UNKNOWN);
+    return fence(image, id, epoch, Readiness.UNKNOWN, other -> true);
   }
 
-  /** The same, with what the controller knows about the other brokers. */
+  /**
+   * The same, with what the controller knows about the other brokers.
+   *
+   * @param isRunning accepts the brokers that the controller has just heard from
+   */
   @Internal
   public static List<MetadataChange> fence(
-      MetadataImage image, int id, long epoch, Readiness readiness) {
+      MetadataImage image, int id, long epoch, Readiness readiness, IntPredicate isRunning) {
     BrokerImage broker = image.cluster().broker(id);
     if (broker == null || broker.epoch() != epoch || broker.fenced()) {
       return List.of();
     }
-    List<MetadataChange> changes = new ArrayList<>(withoutBroker(image, id, readiness));
+    List<MetadataChange> changes = new ArrayList<>(withoutBroker(image, id, readiness, isRunning));
     changes.add(MetadataChange.put(new BrokerStateRecord(id, true, broker.shuttingDown())));
     return changes;
   }
 
   /** Takes a broker out of the ISRs, and elects other leaders for the partitions that it leads. */
   public static List<MetadataChange> withoutBroker(MetadataImage image, int id) {
-    return withoutBroker(image, id, Readiness.UNKNOWN);
+    return withoutBroker(image, id, Readiness.UNKNOWN, other -> true);
+  }
+
+  /**
+   * The same for a broker that has restarted unnoticed. The other brokers may have failed with it.
+   */
+  @Internal
+  public static List<MetadataChange> withoutRestartedBroker(MetadataImage image, int id) {
+    return withoutBroker(image, id, Readiness.UNKNOWN, other -> false);
   }
 
   private static List<MetadataChange> withoutBroker(
-      MetadataImage image, int id, Readiness readiness) {
-    IntPredicate others = other -> other != id && image.cluster().isActive(other);
+      MetadataImage image, int id, Readiness readiness, IntPredicate isRunning) {
     return Partitions.changeOn(
         image,
         id,
-        (topic, state) ->
-            LeaderElector.withoutBroker(
-                state,
-                id,
-                Partitions.serving(image, topic, state, others),
-                image.allowsUncleanElection(topic.name()),
-                readiness.successors(image, topic, state)));
+        (topic, state) -> {
+          PartitionImage next =
+              LeaderElector.withoutBroker(
+                  state,
+                  id,
+                  others(image, topic, state, id),
+                  image.allowsUncleanElection(topic.name()),
+                  readiness.successors(image, topic, state));
+          // A dead leader commits nothing, so every copy stays complete. A live one gives up the
+          // eligible replicas.
+          boolean leaderMayBeDead =
+              state.isElectable(next.leader()) && !isRunning.test(next.leader());
+          return leaderMayBeDead ? next.withEligible(state::isElectable) : next;
+        });
+  }
+
+  private static IntPredicate others(
+      MetadataImage image, TopicImage topic, PartitionImage state, int id) {
+    return Partitions.serving(image, topic, state).and(other -> other != id);
   }
 
   /**
@@ -157,6 +180,63 @@ public final class Elections {
         (topic, state) ->
             LeaderElector.withoutLostBroker(
                 state, id, Partitions.serving(image, topic, state, others)));
+  }
+
+  /** As {@link #withoutLostBroker}, and records that the operator has accepted the loss. */
+  @Internal
+  public static List<MetadataChange> withoutRemovedBroker(MetadataImage image, int id) {
+    return Partitions.changeOn(
+        image,
+        id,
+        (topic, state) -> {
+          PartitionImage next =
+              LeaderElector.withoutLostBroker(state, id, others(image, topic, state, id));
+          boolean awaitsOthers = !next.hasLeader() && !next.isr().contains(id);
+          return awaitsOthers && LeaderElector.hasLastCompleteCopy(state, id)
+              ? next.asLost(next.isr()).withLoss(next.loss().accept())
+              : next;
+        });
+  }
+
+  /**
+   * A broker has registered with another data directory. Partitions whose last complete copy was in
+   * the former directory are lost, until that directory returns.
+   */
+  @Internal
+  public static List<MetadataChange> withOtherDirectory(
+      MetadataImage image, BrokerImage former, Uuid directory) {
+    int id = former.id();
+    return Partitions.changeOn(
+        image,
+        id,
+        (topic, state) -> {
+          if (directory.equals(state.loss().missingDirectory())) {
+            return state.asFoundOn(id);
+          }
+          if (!LeaderElector.hasLastCompleteCopy(state, id)) {
+            return LeaderElector.withoutLostBroker(state, id, others(image, topic, state, id));
+          }
+          PartitionImage next = LeaderElector.withoutLostBroker(state, id, other -> false);
+          return next.asLost(next.isr())
+              .withLoss(next.loss().withMissingDirectory(former.directory()));
+        });
+  }
+
+  /**
+   * Some logs of a fenced broker have gone back in time, so they no longer count as complete.
+   *
+   * @param isClaimed accepts the partitions that rely on such a log
+   */
+  @Internal
+  public static List<MetadataChange> withoutRestoredLogs(
+      MetadataImage image, int id, BiPredicate<TopicImage, PartitionImage> isClaimed) {
+    return Partitions.changeOn(
+        image,
+        id,
+        (topic, state) ->
+            isClaimed.test(topic, state)
+                ? LeaderElector.withoutOutdatedCopy(state, id, others(image, topic, state, id))
+                : state);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.millrace.metadata.placement;
 
 import io.millrace.api.Internal;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,34 @@ public final class LeaderElector {
   public static PartitionImage withoutLostBroker(
       PartitionImage state, int broker, IntPredicate active) {
     return replaceLostBroker(state, broker, active).withWiped(broker);
+  }
+
+  /** Whether no other replica is known to have all committed records. */
+  static boolean hasLastCompleteCopy(PartitionImage state, int broker) {
+    return !state.lost() && state.isr().equals(List.of(broker)) && state.eligible().isEmpty();
+  }
+
+  /**
+   * The state after the log of a broker has gone back in time. The old log may still be the best
+   * copy.
+   */
+  static PartitionImage withoutOutdatedCopy(PartitionImage state, int broker, IntPredicate active) {
+    if (hasLastCompleteCopy(state, broker)) {
+      return state.asLost(state.isr());
+    }
+    return state.lost()
+        ? state.withLoss(state.loss().withMissingDirectory(null))
+        : replaceLostBroker(state, broker, active);
+  }
+
+  /** The state with the leader that a comparison of the logs has chosen. */
+  @Internal
+  public static PartitionImage electChosen(PartitionImage state, int chosen) {
+    if (state.isElectable(chosen)) {
+      return elect(state, id -> id == chosen, false);
+    }
+    PartitionImage next = uncleanly(state, state.isr(), state.replicas(), id -> id == chosen);
+    return next.withLoss(Loss.since(next.leaderEpoch()));
   }
 
   private static PartitionImage replaceLostBroker(

@@ -1,5 +1,6 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -40,6 +41,16 @@ public final class Partitions {
       }
     }
     return changes;
+  }
+
+  /** Applies a step to every partition without a leader. */
+  @Internal
+  public static List<MetadataChange> changeLeaderless(MetadataImage image, Step step) {
+    return change(
+        image,
+        image.topics().unsettled().values(),
+        Integer.MAX_VALUE,
+        (topic, state) -> state.hasLeader() ? state : step.next(topic, state));
   }
 
   /** Applies a step to every partition with a replica on a broker. */
@@ -109,8 +120,10 @@ public final class Partitions {
             && image.cluster().serves(id, topic.id(), state.partition());
   }
 
-  private static boolean waitsForOperator(
+  /** Whether a partition is lost, and nobody has accepted the loss. */
+  @Internal
+  public static boolean waitsForOperator(
       MetadataImage image, TopicImage topic, PartitionImage state) {
-    return state.lost() && !image.allowsUncleanElection(topic.name());
+    return state.lost() && !state.loss().accepted() && !image.allowsUncleanElection(topic.name());
   }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.LedgerEntry;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
@@ -212,9 +213,15 @@ public final class RecordValues {
             .addAllEligibleReplicas(state.eligible())
             .addAllWipedReplicas(state.wiped())
             .setLost(state.lost())
+            .setLossAccepted(state.loss().accepted())
+            .setUncleanEpoch(state.loss().uncleanEpoch())
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
+    Uuid missingDirectory = state.loss().missingDirectory();
+    if (missingDirectory != null) {
+      value.setMissingDirectory(uuid(missingDirectory));
+    }
     if (!state.remote().equals(RemoteLog.NONE)) {
       value.setRemote(remote(state.remote()));
     }
@@ -247,7 +254,11 @@ public final class RecordValues {
         value.getEligibleReplicasList(),
         value.getWipedReplicasList(),
         value.hasRemote() ? remote(value.getRemote()) : RemoteLog.NONE,
-        value.getLost());
+        value.getLost(),
+        new Loss(
+            value.hasMissingDirectory() ? uuid(value.getMissingDirectory()) : null,
+            value.getLossAccepted(),
+            value.getUncleanEpoch()));
   }
 
   private static RemoteLogValue remote(RemoteLog remote) {

@@ -23,6 +23,7 @@ public enum ControllerEvent {
   RENEW_SLOW_BROKERS("renew slow brokers"),
   RELEASE_SLOW_BROKER("release slow broker"),
   COMPARE_LOGS("compare the logs"),
+  ELECT_BEST_COPIES("elect the best copies"),
 
   /** Only controllers of earlier releases write this event. */
   REBALANCE("rebalance"),

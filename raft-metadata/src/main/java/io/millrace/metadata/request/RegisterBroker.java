@@ -1,11 +1,10 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.image.PartitionImage;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.record.MetadataChange;
@@ -29,10 +28,27 @@ import org.jspecify.annotations.Nullable;
  *     ended, unless the directory was copied
  * @param rack the rack of the broker, or null
  * @param endpoints the addresses of its listeners
+ * @param stoppedCleanly whether the last run closed all logs, so that none can have lost its end
+ *     unnoticed
  */
 public record RegisterBroker(
-    int brokerId, Uuid incarnation, Uuid directory, @Nullable String rack, List<Endpoint> endpoints)
+    int brokerId,
+    Uuid incarnation,
+    Uuid directory,
+    @Nullable String rack,
+    List<Endpoint> endpoints,
+    @Internal boolean stoppedCleanly)
     implements ControllerRequest<RegisterBroker.Response> {
+
+  /** For a broker that may have crashed. */
+  public RegisterBroker(
+      int brokerId,
+      Uuid incarnation,
+      Uuid directory,
+      @Nullable String rack,
+      List<Endpoint> endpoints) {
+    this(brokerId, incarnation, directory, rack, endpoints, false);
+  }
 
   public RegisterBroker {
     endpoints = List.copyOf(endpoints);
@@ -77,33 +93,14 @@ public record RegisterBroker(
                 + old.endpoints().get(0).port()
                 + ". Choose another node.id.");
       }
-      if (!old.directory().equals(directory)) {
-        String onlyCopy = partitionWithoutOtherReplica(image, brokerId);
-        if (onlyCopy != null) {
-          return reject(
-              ErrorCode.INVALID_REGISTRATION,
-              "broker "
-                  + brokerId
-                  + " registered with data directory "
-                  + directory
-                  + " instead of "
-                  + old.directory()
-                  + ", but it is the only in-sync replica of "
-                  + onlyCopy
-                  + ": restore the old directory, or accept losing its unreplicated records and"
-                  + " remove the old broker with 'millrace broker remove "
-                  + brokerId
-                  + " --force'");
-        }
-      }
       // The former process has ended. Other brokers lead its partitions until this one has caught
       // up. A fenced broker stays in the ISRs of partitions that wait for one of their replicas.
       if (!old.directory().equals(directory)) {
-        changes.addAll(Elections.withoutLostBroker(image, brokerId));
+        changes.addAll(Elections.withOtherDirectory(image, old, directory));
       } else if (old.fenced()) {
         changes.addAll(Elections.withoutFollower(image, brokerId));
       } else {
-        changes.addAll(Elections.withoutBroker(image, brokerId));
+        changes.addAll(Elections.withoutRestartedBroker(image, brokerId));
       }
     }
     changes.add(
@@ -127,17 +124,6 @@ public record RegisterBroker(
     return response.epoch == Response.EPOCH_OF_COMMIT
         ? new Response(response.result, revision)
         : response;
-  }
-
-  private static @Nullable String partitionWithoutOtherReplica(MetadataImage image, int id) {
-    for (TopicImage topic : image.topics().byName()) {
-      for (PartitionImage state : topic.partitions()) {
-        if (state.isr().equals(List.of(id)) && state.eligible().isEmpty() && !state.lost()) {
-          return topic.name() + "-" + state.partition();
-        }
-      }
-    }
-    return null;
   }
 
   private static ControlDecision<Response> reject(ErrorCode error, String message) {

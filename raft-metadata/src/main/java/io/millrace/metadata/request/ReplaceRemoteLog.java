@@ -48,7 +48,8 @@ public record ReplaceRemoteLog(
             state.eligible(),
             state.wiped(),
             wanted.startingAt(present.startOffset()),
-            state.lost());
+            state.lost(),
+            state.loss());
     return ControlDecision.write(new MetadataRecord.PartitionRecord(topicId, next), Result.OK);
   }
 }

@@ -1,30 +1,79 @@
 package io.millrace.metadata.request;
 
 import io.millrace.api.Internal;
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.DeletedTopicRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A broker reports that its logs are from an older backup or snapshot, before it registers. It is
- * then no longer eligible for partitions that others lead. Deleted topics hold no elections that
- * could replace the broker, so they forget its directory instead. An undelete then treats the
- * broker like one with a new disk. Can be repeated.
+ * A broker reports that its logs are from an older backup or snapshot, before it registers. It can
+ * then win no clean election, and partitions without another complete copy are lost. Deleted topics
+ * hold no elections that could replace the broker, so they forget its directory instead. An
+ * undelete then treats the broker like one with a new disk. Can be repeated.
+ *
+ * @param formerEpoch the registration of its last run, which must be fenced. Otherwise a delayed
+ *     report, or a clone of a running broker, could stop intact partitions. A broker of release
+ *     1.2.0 sends 0, and gives up only its eligibility for partitions that others lead
+ * @param directory as in {@link RegisterBroker}
+ * @param intact the partitions on those of its disks that are up to date, by topic id
  */
 @Internal
-public record ReportRestore(int brokerId) implements ControllerRequest<Result> {
+public record ReportRestore(
+    int brokerId, long formerEpoch, @Nullable Uuid directory, Map<Uuid, List<Integer>> intact)
+    implements ControllerRequest<Result> {
+
+  public ReportRestore(int brokerId) {
+    this(brokerId, 0, null, Map.of());
+  }
+
+  /** The report about the last run that this image knows. */
+  public static ReportRestore of(
+      int brokerId, Uuid directory, Map<Uuid, List<Integer>> intact, MetadataImage image) {
+    BrokerImage former = image.cluster().broker(brokerId);
+    return new ReportRestore(brokerId, former == null ? 0 : former.epoch(), directory, intact);
+  }
+
+  /** Whether the metadata rely on a restored log for any topic, deleted or not. */
+  public boolean isNeeded(MetadataImage image) {
+    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
+      if (deleted.directories().containsKey(brokerId)) {
+        return true;
+      }
+    }
+    return image.topics().partitionsOn(brokerId).stream()
+        .anyMatch(partition -> isClaimed(partition.topic(), partition.state()));
+  }
+
+  /** Whether a restored log could lead this partition without an unclean election. */
+  public boolean isClaimed(TopicImage topic, PartitionImage state) {
+    boolean isAwaited = directory != null && directory.equals(state.loss().missingDirectory());
+    return (isAwaited || state.isElectable(brokerId))
+        && !intact.getOrDefault(topic.id(), List.of()).contains(state.partition());
+  }
 
   @Override
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
+    BrokerImage former = image.cluster().broker(brokerId);
+    if (formerEpoch > 0 && (former == null || former.epoch() != formerEpoch || !former.fenced())) {
+      return ControlDecision.answer(
+          Result.of(
+              ErrorCode.STALE_BROKER_EPOCH,
+              "broker " + brokerId + " has no fenced registration of epoch " + formerEpoch));
+    }
     List<MetadataChange> changes = new ArrayList<>();
     for (DeletedTopicImage deleted : image.topics().deleted().values()) {
       Map<Integer, Uuid> directories = new HashMap<>(deleted.directories());
@@ -38,6 +87,10 @@ public record ReportRestore(int brokerId) implements ControllerRequest<Result> {
                 deleted.graceMs());
         changes.add(MetadataChange.put(new DeletedTopicRecord(without)));
       }
+    }
+    if (formerEpoch > 0) {
+      changes.addAll(Elections.withoutRestoredLogs(image, brokerId, this::isClaimed));
+      return new ControlDecision<>(changes, Result.OK);
     }
     for (TopicsImage.Partition partition : image.topics().partitionsOn(brokerId)) {
       PartitionImage state = partition.state();

@@ -61,7 +61,11 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                   ? state.nextLeaderEpoch().withWiped(brokerId)
                   : LeaderElector.elect(
                       state,
-                      id -> others.test(id) || (id == brokerId && broker.isActive()),
+                      id ->
+                          others.test(id)
+                              || (id == brokerId
+                                  && broker.isActive()
+                                  && !Partitions.waitsForOperator(image, topic, state)),
                       unclean);
             }));
     return new ControlDecision<>(changes, Result.OK);

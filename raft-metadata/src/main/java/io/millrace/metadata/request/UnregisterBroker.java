@@ -36,7 +36,7 @@ public record UnregisterBroker(int brokerId) implements ControllerRequest<Result
               ErrorCode.INVALID_REQUEST,
               "broker " + brokerId + " is alive: stop it before it is unregistered"));
     }
-    List<MetadataChange> changes = new ArrayList<>(Elections.withoutLostBroker(image, brokerId));
+    List<MetadataChange> changes = new ArrayList<>(Elections.withoutRemovedBroker(image, brokerId));
     changes.add(MetadataChange.delete(new RecordKey.BrokerState(brokerId)));
     // Also when all disks work: the key stays after a disk was repaired.
     changes.add(MetadataChange.delete(new RecordKey.BrokerStorage(brokerId)));

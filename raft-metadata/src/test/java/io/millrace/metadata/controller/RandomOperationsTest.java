@@ -9,6 +9,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.AlterPartition;
@@ -61,6 +62,9 @@ class RandomOperationsTest {
         cluster.ask(randomRequest(broker, cluster.image(), cluster.random));
       }
       cluster.time.runFor(cluster.random.nextLong(SimulatedControllers.SECOND / 5));
+      if (step % 5 == 0) {
+        assertElectionsEnd(cluster);
+      }
     }
 
     assertThat(cluster.differences).isEmpty();
@@ -94,7 +98,32 @@ class RandomOperationsTest {
       assertThat(leader.fenced() || leader.storage().isOffline(topic.id(), state.partition()))
           .as("%s leads %s at revision %d", leader, state, image.revision())
           .isFalse();
-    } else {
+    } else if (state.replicas().size() == 1) {
+      assertNoCandidate(image, topic, state);
+    }
+  }
+
+  /** These brokers never report their logs, so each comparison waits as long as it may. */
+  private static void assertElectionsEnd(SimulatedControllers cluster) {
+    long session = ControllerConfig.DEFAULTS.sessions().timeout().toNanos();
+    cluster.time.runFor(SimulatedControllers.SECOND / 5);
+    for (int beat = 0; beat < 8; beat++) {
+      for (BrokerImage broker : cluster.image().cluster().brokers().values()) {
+        if (!broker.fenced()) {
+          cluster.ask(
+              new Heartbeat(broker.id(), broker.epoch(), cluster.image().revision(), false));
+        }
+      }
+      cluster.time.runFor(session / 2);
+    }
+    for (TopicImage topic : cluster.image().topics().byName()) {
+      topic.partitions().forEach(state -> assertNoCandidate(cluster.image(), topic, state));
+    }
+  }
+
+  private static void assertNoCandidate(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
+    if (!state.hasLeader() && !Partitions.waitsForOperator(image, topic, state)) {
       List<Integer> candidates = new ArrayList<>(state.isr());
       if (image.allowsUncleanElection(topic.name())) {
         candidates.addAll(state.replicas());

@@ -80,13 +80,70 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void emptyDirectory_isRefusedWhileItsBrokerIsTheOnlyReplicaInSync() {
+  void emptyDirectoryOfTheOnlyReplicaInSync_stopsItsPartitions_untilTheFormerOneReturns() {
     MetadataImage alone = Images.withoutEligible(allFenced());
 
-    var decision = decide(alone, registration(1, 99, 8), false);
+    MetadataImage empty = started(alone, registration(1, 99, 8));
+    MetadataImage back = started(empty, registration(1, 100, 7));
 
-    assertThat(decision.response().result().error()).isEqualTo(ErrorCode.INVALID_REGISTRATION);
-    assertThat(decision.response().result().message()).contains("t-0");
+    assertThat(empty.cluster().isActive(1)).isTrue();
+    assertThat(partition(empty, 0).lost()).isTrue();
+    assertThat(partition(back, 0).leader()).isEqualTo(1);
+  }
+
+  @Test
+  void lostPartition_getsNoLeaderFromADiskThatHasRoomAgain() {
+    MetadataImage alone = Images.withoutEligible(allFenced());
+    MetadataImage lost =
+        started(
+            Images.after(
+                alone, decide(alone, ReportRestore.of(1, new Uuid(7, 1), Map.of(), alone))),
+            registration(1, 99, 7));
+
+    MetadataImage full = report(lost, 1, new BrokerStorage(true, 1, offline(0)));
+
+    assertThat(partition(report(full, 1, BrokerStorage.WELL), 0).lost()).isTrue();
+  }
+
+  @Test
+  void restoreReportOfACloneOrAnEarlierStart_changesNothing() {
+    ReportRestore report = ReportRestore.of(1, new Uuid(7, 1), Map.of(), image);
+    MetadataImage restarted = Images.after(image, decide(image, registration(1, 99, 7)));
+
+    assertThat(decide(image, report).changes()).isEmpty();
+    assertThat(decide(restarted, report).changes()).isEmpty();
+  }
+
+  @Test
+  void restoreOfOneDisk_sparesThePartitionsOnTheOthers() {
+    MetadataImage alone = Images.withoutEligible(allFenced());
+    var report = ReportRestore.of(1, new Uuid(7, 1), Map.of(topic(alone).id(), List.of(1)), alone);
+
+    MetadataImage after = Images.after(alone, decide(alone, report));
+
+    assertThat(topic(after).partitions())
+        .extracting(PartitionImage::lost)
+        .containsExactly(true, false);
+    assertThat(report.isNeeded(after)).isFalse();
+  }
+
+  @Test
+  void restartAtAnotherAddress_isNoDuplicate() {
+    var moved =
+        new RegisterBroker(
+            1,
+            new Uuid(99, 1),
+            new Uuid(7, 1),
+            null,
+            List.of(new Endpoint("P", "other", 1, "PLAINTEXT")));
+
+    assertThat(decide(image, moved, true).response().result().isOk()).isTrue();
+  }
+
+  private static MetadataImage started(MetadataImage image, RegisterBroker broker) {
+    MetadataImage next = Images.after(image, decide(image, broker));
+    int id = broker.brokerId();
+    return Images.after(next, decide(next, new Heartbeat(id, epoch(next, id), 1_000, false)));
   }
 
   @Test

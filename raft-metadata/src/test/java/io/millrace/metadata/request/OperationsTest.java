@@ -19,6 +19,7 @@ import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
+import io.millrace.metadata.placement.LogExtent;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -89,7 +90,11 @@ class OperationsTest {
         new Example<>(new ControlledShutdown(1, 2), new ControlledShutdown.Response(Result.OK, 3)),
         new Example<>(
             new CommitRemoteLog(1, ID, 2, 3, new RemoteLog(4, "name", -1, 1L << 40, -1, 5)), ERROR),
-        new Example<>(new ReportRestore(1), ERROR),
+        new Example<>(new ReportRestore(1, 2, ID, Map.of(ID, List.of(3))), ERROR),
+        new Example<>(
+            new ReportEnds(
+                1, 2, List.of(new ReportEnds.Replica(ID, 3, 4, new LogExtent(9, -1, 5, 7)))),
+            ERROR),
         new Example<>(new ReportMarks(1, 2, Map.of(ID, 1L << 40)), ERROR),
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
         new Example<>(

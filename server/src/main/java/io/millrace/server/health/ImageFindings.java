@@ -59,7 +59,8 @@ final class ImageFindings {
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
     for (TopicImage topic : image.topics().byName()) {
-      found.addAll(find(Check.PARTITION_LOST, topic, PartitionImage::lost));
+      found.addAll(
+          find(Check.PARTITION_LOST, topic, state -> state.lost() && !state.loss().accepted()));
       found.addAll(
           find(Check.LAST_COPY_UNREADABLE, topic, state -> isUnreadable(image, topic, state)));
       found.addAll(rules.judge(topic(settings, topic)));

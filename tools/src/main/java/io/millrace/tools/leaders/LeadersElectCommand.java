@@ -146,10 +146,9 @@ final class LeadersElectCommand implements Callable<Integer> {
     console.err().println();
     String warning =
         """
-            The first candidate becomes the leader, but one that is catching up after a disk failure comes last.
-            To elect another one, stop the brokers that are listed before it.
+            The candidate with the newest records becomes the leader. Start all brokers that you can.
             All records beyond the end of the new leader's log are lost, even acknowledged ones.
-            The other replicas truncate them when they return. The number of lost records is
+            The other replicas set them aside when they return. The number of lost records is
             unknown while those brokers are down.""";
     warning.lines().forEach(console.err()::println);
     console.err().flush();

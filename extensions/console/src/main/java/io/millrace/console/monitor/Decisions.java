@@ -212,9 +212,10 @@ final class Decisions {
           "No in-sync replica besides broker " + former + " is available.");
     }
     // A move can end in the same step in which its new leader joins the ISR.
-    if (event != ControllerEvent.ALTER_PARTITION
-        && !ids(before, "isr").contains(leader)
-        && !ids(before, "eligibleReplicas").contains(leader)) {
+    if (before.path("lost").asBoolean(false)
+        || (event != ControllerEvent.ALTER_PARTITION
+            && !ids(before, "isr").contains(leader)
+            && !ids(before, "eligibleReplicas").contains(leader))) {
       return new Notice(
           "leader",
           "Elected an out-of-sync leader for %s",

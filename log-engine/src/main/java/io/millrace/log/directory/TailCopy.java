@@ -1,0 +1,163 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.LogRead;
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.MemoryRecords;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Copies the end of a log to a log that is set aside, before a truncation. It works in small steps,
+ * so that other work on the disk goes on. The copy has only segments; the recovery at an undelete
+ * builds the other files.
+ */
+@ConfinedTo("the flush loop")
+final class TailCopy {
+
+  private static final int STEP_BYTES = 1 << 20;
+  private static final long SEGMENT_BYTES = 256L << 20;
+
+  /** A segment stores its offsets as 32-bit distances, and compaction can leave wide gaps. */
+  private static final long SEGMENT_OFFSETS = 1L << 30;
+
+  private final SegmentedLog log;
+  private final BooleanSupplier isWanted;
+  private final LogStorage storage;
+  private final FlushLoopWork disk;
+  private final SetAsideLogs setAside;
+  private final long end;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  /** Has the name of an erased log, so that a start removes an unfinished copy. */
+  private final String directory;
+
+  private long next;
+  private long start = -1;
+  private long segmentBase;
+  private long segmentBytes;
+
+  TailCopy(
+      SegmentedLog log,
+      long from,
+      BooleanSupplier isWanted,
+      LogStorage storage,
+      FlushLoopWork disk,
+      SetAsideLogs setAside,
+      Clock clock) {
+    this.log = log;
+    this.isWanted = isWanted;
+    this.storage = storage;
+    this.disk = disk;
+    this.setAside = setAside;
+    this.next = Math.max(from, log.lostStartEnd());
+    this.end = log.logEndOffset();
+    Uuid unused = SetAsideDirectory.derivedId(log.id() + " " + clock.monotonicNanos());
+    this.directory =
+        DirectoryOpener.deletedName(
+            new TopicPartitionId(unused, log.id().topic(), log.id().partition()));
+  }
+
+  /** Any thread. */
+  CompletableFuture<Void> start() {
+    disk.run(this::step);
+    return done;
+  }
+
+  /** A failure stops only this replica, and not its directory. */
+  private void step() throws IOException {
+    try {
+      if (!isWanted.getAsBoolean()) {
+        throw new IOException("the replica has another role now");
+      }
+      if (copyMore()) {
+        disk.run(this::step);
+      } else {
+        finish();
+        done.complete(null);
+      }
+    } catch (IOException | RuntimeException e) {
+      done.completeExceptionally(e);
+      storage.delete(directory);
+    }
+  }
+
+  /** Returns false at the end of the log. */
+  private boolean copyMore() throws IOException {
+    long from = Math.max(next, log.logStartOffset());
+    if (from >= end) {
+      return false;
+    }
+    requireRoom(from);
+    LogRead read = log.read(from, STEP_BYTES, end, true);
+    try {
+      if (!(read instanceof LogRead.Data data)) {
+        throw new IOException("cannot read offset " + from + ": " + read);
+      }
+      if (data.records().sizeInBytes() == 0) {
+        return false;
+      }
+      write(data.records().toHeap(), data.nextOffset());
+      next = data.nextOffset();
+      return true;
+    } finally {
+      read.asRecords().release();
+    }
+  }
+
+  /** The rest of the copy may take half of the free space, so that it never fills the disk. */
+  private void requireRoom(long from) throws IOException {
+    long estimate =
+        (long)
+            ((double) log.sizeInBytes() * (end - from) / Math.max(1, end - log.logStartOffset()));
+    long usable = storage.usableBytes();
+    if (usable / 2 < estimate) {
+      throw new IOException(
+          "about "
+              + 2 * estimate
+              + " bytes must be free in "
+              + storage.describe()
+              + ", but only "
+              + usable
+              + " are; free some space");
+    }
+  }
+
+  private void write(MemoryRecords records, long recordsEnd) throws IOException {
+    if (start < 0) {
+      start = records.batches().iterator().next().baseOffset();
+      segmentBase = start;
+      storage.createDirectory(directory);
+    } else if (segmentBytes >= SEGMENT_BYTES || recordsEnd - segmentBase >= SEGMENT_OFFSETS) {
+      segmentBase = next;
+      segmentBytes = 0;
+    }
+    String path = AtomicFile.join(directory, SegmentFiles.name(segmentBase, SegmentFiles.LOG));
+    try (LogFile file = storage.open(path, true)) {
+      file.write(records.nioBuffer(), segmentBytes);
+      file.force();
+    }
+    segmentBytes += records.sizeInBytes();
+  }
+
+  private void finish() throws IOException {
+    if (start >= 0) {
+      PartitionMetadata.replace(storage, directory, log.id().topicId());
+      var known =
+          new OffsetsCheckpoint.Entry(
+              log.id(), next, next, start, Math.min(log.compactedEnd(), next), -1);
+      setAside.add(directory, known, next, SetAsideLog.Reason.SUPERSEDED, done);
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.BestCopyRule;
+import io.millrace.metadata.placement.LeaderElector;
+import io.millrace.metadata.placement.LogExtent;
+import io.millrace.metadata.placement.Partitions;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ControllerEvent;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.DecisionContext;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.ReportEnds;
+import io.millrace.metadata.request.ReportStorage;
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.Uuid;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds back every election that is not certain to be clean, until the replicas have reported their
+ * logs, and then elects the best copy. All decisions pass {@link #review}, so no operation can skip
+ * the comparison. Each term has a new instance. See docs/design/replication.md.
+ */
+@ConfinedTo("the controller loop")
+final class BestCopyElections {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BestCopyElections.class);
+  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** How many sessions an unclean election waits for a running broker, whose disk may hang. */
+  private static final int SESSIONS_BEFORE_A_LOSS = 3;
+
+  private record Start(long nanos, boolean stoppedCleanly) {}
+
+  private record Election(Uuid topicId, int partition, int leaderEpoch) {}
+
+  private final Clock clock;
+  private final long sessionNanos;
+  private final DecisionContext context;
+  private final LogComparison.Writer writer;
+  private final ReportedEnds ends = new ReportedEnds();
+
+  /** The registrations of this term, by broker. */
+  private final Map<Integer, Start> starts = new HashMap<>();
+
+  private Map<Election, Long> waitingSince = Map.of();
+
+  /** Completes when no election is held back. */
+  private CompletableFuture<Void> finished = CompletableFuture.completedFuture(null);
+
+  private boolean hasNews;
+  private boolean writing;
+  private long lookedAt;
+
+  BestCopyElections(
+      Clock clock, long sessionNanos, DecisionContext context, LogComparison.Writer writer) {
+    this.clock = clock;
+    this.sessionNanos = sessionNanos;
+    this.context = context;
+    this.writer = writer;
+  }
+
+  void registered(RegisterBroker broker) {
+    starts.put(broker.brokerId(), new Start(clock.monotonicNanos(), broker.stoppedCleanly()));
+  }
+
+  /** Takes note of what a request says about logs. */
+  void take(ControllerRequest<?> request, MetadataImage image) {
+    if (request instanceof ReportEnds report) {
+      hasNews |= ends.take(report, image);
+    } else if (request instanceof ReportStorage report) {
+      ends.forgetOffline(report);
+    }
+  }
+
+  /** Completes on the loop when the elections so far are over, or the term has ended. */
+  CompletableFuture<Void> finished() {
+    return finished;
+  }
+
+  /** The next controller continues, because the metadata have the accepted losses. */
+  void endTerm() {
+    finished.complete(null);
+  }
+
+  /** The same decision without its uncertain elections. */
+  <R> ControlDecision<R> review(MetadataImage image, ControlDecision<R> decision) {
+    return new ControlDecision<>(
+        decision.changes().stream().map(change -> review(image, change)).toList(),
+        decision.response());
+  }
+
+  private MetadataChange review(MetadataImage image, MetadataChange change) {
+    if (!(change.record() instanceof PartitionRecord next) || !next.state().hasLeader()) {
+      return change;
+    }
+    PartitionImage after = next.state();
+    DeletedTopicImage undeleted = image.topics().deleted().get(next.topicId());
+    PartitionImage before =
+        undeleted == null
+            ? image.topics().partition(next.topicId(), after.partition())
+            : undeleted.topic().partition(after.partition());
+    if (before == null
+        || before.replicas().size() == 1
+        || (undeleted == null && isCertain(before, after.leader()))) {
+      return change;
+    }
+    PartitionImage waiting = withoutLeader(before, after);
+    if (!mayReport(after.leader())) {
+      return before.loss().accepted()
+          ? put(next.topicId(), LeaderElector.electChosen(waiting, after.leader()))
+          : change;
+    }
+    hasNews = true;
+
+    if (finished.isDone()) {
+      finished = new CompletableFuture<>();
+    }
+    return put(next.topicId(), waiting);
+  }
+
+  /**
+   * A member of the ISR beside a leader has not restarted since it was last seen to be in sync.
+   * That is not true of a deleted topic.
+   */
+  private boolean isCertain(PartitionImage before, int leader) {
+    return (before.hasLeader() && before.isr().contains(leader))
+        || (before.isElectable(leader) && hasStoppedCleanly(leader));
+  }
+
+  /** Keeps the replicas too, because the election may have ended a move. */
+  private static PartitionImage withoutLeader(PartitionImage before, PartitionImage after) {
+    boolean isUnclean = !before.isElectable(after.leader());
+    return new PartitionImage(
+        before.partition(),
+        before.replicas(),
+        after.isr(),
+        PartitionImage.NO_LEADER,
+        before.hasLeader() ? after.leaderEpoch() : after.leaderEpoch() - 1,
+        after.partitionEpoch(),
+        before.reassignment(),
+        isUnclean ? List.of() : after.eligible(),
+        after.wiped(),
+        after.remote(),
+        isUnclean,
+        isUnclean ? before.loss().accept() : before.loss());
+  }
+
+  /** Call it regularly. */
+  void check() {
+    long now = clock.monotonicNanos();
+    boolean isDue = hasNews || (!waitingSince.isEmpty() && now - lookedAt >= LOOK_AGAIN_NANOS);
+    if (writing || !isDue) {
+      return;
+    }
+    writing = true;
+    lookedAt = now;
+    writer
+        .write(
+            ControllerEvent.ELECT_BEST_COPIES,
+            image -> new ControlDecision<>(elect(image), Result.OK))
+        .whenComplete(
+            (reply, failure) -> {
+              writing = false;
+              hasNews |= failure != null;
+              if (failure == null && !hasNews && waitingSince.isEmpty()) {
+                finished.complete(null);
+              }
+            })
+        .exceptionally(TaskFailures::reportIfBug);
+  }
+
+  private List<MetadataChange> elect(MetadataImage image) {
+    hasNews = false;
+
+    ends.forgetOutdated(image);
+    Map<Election, Long> stillWaiting = new HashMap<>();
+    List<MetadataChange> changes =
+        Partitions.changeLeaderless(
+            image, (topic, state) -> elect(image, topic, state, stillWaiting));
+    waitingSince = stillWaiting;
+    return changes;
+  }
+
+  private PartitionImage elect(
+      MetadataImage image,
+      TopicImage topic,
+      PartitionImage state,
+      Map<Election, Long> stillWaiting) {
+    IntPredicate serving = Partitions.serving(image, topic, state);
+    boolean mayLoseRecords = state.loss().accepted() || image.allowsUncleanElection(topic.name());
+    int proposed = LeaderElector.elect(state, serving, mayLoseRecords).leader();
+    if (proposed == PartitionImage.NO_LEADER) {
+      return state;
+    }
+    boolean isClean = state.isElectable(proposed);
+    // A clean election may have been held to get away from a slow leader.
+    IntPredicate competes = id -> !isClean || id == proposed || !image.isSlow(id);
+    Map<Integer, LogExtent> logs = ends.of(topic.id(), state, serving.and(competes));
+    IntPredicate isMissing =
+        Partitions.serving(image, topic, state, competes).and(id -> !logs.containsKey(id));
+
+    long now = clock.monotonicNanos();
+    Election election = new Election(topic.id(), state.partition(), state.leaderEpoch());
+    long since = waitingSince.getOrDefault(election, now);
+    if (state.replicas().size() > 1
+        && now - since < sessionNanos * (isClean ? 1 : SESSIONS_BEFORE_A_LOSS)
+        && state.replicas().stream()
+            .anyMatch(id -> isMissing.test(id) && isAwaited(id, state, proposed))) {
+      stillWaiting.put(election, since);
+
+      return state;
+    }
+    int best = BestCopyRule.choose(state, proposed, logs);
+    if (!state.isElectable(best)) {
+      LOG.warn(
+          "Electing the best copy, which may lack records, partition={}-{} leader={} logs={}",
+          topic.name(),
+          state.partition(),
+          best,
+          logs);
+    }
+    return LeaderElector.electChosen(state, best);
+  }
+
+  private boolean isAwaited(int broker, PartitionImage state, int proposed) {
+    if (context.sessionAlive().test(broker)) {
+      return mayReport(broker);
+    }
+    // If the proposed leader has only just started, the other brokers are probably starting too.
+    Start start = starts.get(proposed);
+    return start != null
+        && clock.monotonicNanos() - start.nanos() < sessionNanos
+        && (state.isElectable(broker) || !state.isElectable(proposed));
+  }
+
+  private boolean hasStoppedCleanly(int broker) {
+    Start start = starts.get(broker);
+    return start != null && start.stoppedCleanly();
+  }
+
+  /**
+   * False for a broker of release 1.2.0 or earlier. The release is known only while a broker is
+   * connected.
+   */
+  private boolean mayReport(int broker) {
+    return context.features().apply(broker).containsKey(Feature.LOG_ENDS)
+        || !context.sessionConnected().test(broker);
+  }
+
+  private static MetadataChange put(Uuid topicId, PartitionImage state) {
+    return MetadataChange.put(new PartitionRecord(topicId, state));
+  }
+}

@@ -1,0 +1,34 @@
+package io.millrace.metadata.image;
+
+import io.millrace.api.Internal;
+import io.millrace.protocol.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the controller knows about records that a partition may lack.
+ *
+ * @param missingDirectory the data directory with the last complete copy of a lost partition, if
+ *     its broker has registered with another directory
+ * @param accepted whether a lost partition may continue with its best copy, because an operator or
+ *     the topic's config says so
+ * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
+ *     have been in sync again
+ */
+@Internal
+public record Loss(@Nullable Uuid missingDirectory, boolean accepted, int uncleanEpoch) {
+
+  public static final Loss NONE = new Loss(null, false, 0);
+
+  /** For a partition that is not lost. */
+  public static Loss since(int uncleanEpoch) {
+    return uncleanEpoch == 0 ? NONE : new Loss(null, false, uncleanEpoch);
+  }
+
+  public Loss accept() {
+    return new Loss(missingDirectory, true, uncleanEpoch);
+  }
+
+  public Loss withMissingDirectory(@Nullable Uuid directory) {
+    return new Loss(directory, accepted, uncleanEpoch);
+  }
+}

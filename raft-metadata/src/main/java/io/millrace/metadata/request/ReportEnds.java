@@ -1,0 +1,32 @@
+package io.millrace.metadata.request;
+
+import io.millrace.api.Internal;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.placement.LogExtent;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+
+/**
+ * A broker says how much it has of partitions that have no leader, so that the best copy can be
+ * elected. Only the controller's memory keeps the report, so the broker repeats it.
+ *
+ * @param brokerEpoch the epoch of its registration
+ */
+@Internal
+public record ReportEnds(int brokerId, long brokerEpoch, List<Replica> replicas)
+    implements ControllerRequest<Result> {
+
+  public ReportEnds {
+    replicas = List.copyOf(replicas);
+  }
+
+  /**
+   * @param leaderEpoch has no leader, so the log cannot grow while this epoch lasts
+   */
+  public record Replica(Uuid topicId, int partition, int leaderEpoch, LogExtent log) {}
+
+  @Override
+  public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
+    return ControlDecision.answer(BrokerEpochs.check(image, brokerId, brokerEpoch));
+  }
+}

@@ -1,0 +1,76 @@
+package io.millrace.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.Heartbeat;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.simulation.SimulatedQuorum;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Brokers 1 and 2 have failed together, and never report their logs. */
+class BestCopyElectionsTest {
+
+  private static final long SESSION = ControllerConfig.DEFAULTS.sessions().timeout().toNanos();
+
+  private final SimulatedControllers cluster =
+      new SimulatedControllers(1, new SimulatedQuorum.Weather(200_000, 1_000_000, 0, 0));
+
+  @Test
+  void brokerOfAnEarlierRelease_isElectedAtOnce() {
+    failTogether();
+
+    cluster.startBroker(1);
+    cluster.awaitActive(1);
+
+    assertThat(state().leader()).isEqualTo(1);
+  }
+
+  @Test
+  void brokerThatStoppedCleanly_isElectedAtOnce() {
+    failTogether();
+    cluster.leader().featuresReported(1, 1, Feature.supported());
+
+    var endpoints = List.of(new Endpoint("P", "h", 1, "PLAINTEXT"));
+    long epoch =
+        cluster
+            .await(new RegisterBroker(1, new Uuid(9, 9), new Uuid(7, 1), null, endpoints, true))
+            .epoch();
+    cluster.await(new Heartbeat(1, epoch, epoch, false));
+    cluster.awaitActive(1);
+
+    assertThat(state().leader()).isEqualTo(1);
+  }
+
+  @Test
+  void missingReports_delayAnElectionAfterACrashByOneSession() {
+    failTogether();
+    cluster.leader().featuresReported(1, 1, Feature.supported());
+    cluster.startBroker(1);
+    cluster.awaitActive(1);
+
+    cluster.time.runFor(SESSION * 3 / 4);
+    assertThat(state().hasLeader()).isFalse();
+    cluster.time.runFor(SESSION / 2);
+    assertThat(state().leader()).isEqualTo(1);
+  }
+
+  private void failTogether() {
+    cluster.quorum.elect(1);
+    List.of(1, 2).forEach(cluster::startBroker);
+    cluster.awaitActive(1, 2);
+    cluster.await(new CreateTopics(List.of(new CreateTopics.NewTopic("t", 1, 2)), false));
+    List.of(1, 2).forEach(cluster::stopBroker);
+    cluster.time.runFor(2 * SESSION);
+  }
+
+  private PartitionImage state() {
+    return Objects.requireNonNull(cluster.image().topics().topic("t")).partitions().get(0);
+  }
+}

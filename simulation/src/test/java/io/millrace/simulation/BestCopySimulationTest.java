@@ -1,0 +1,208 @@
+package io.millrace.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.request.AlterPartitionReassignments;
+import io.millrace.metadata.request.UnregisterBroker;
+import io.millrace.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Everyday incidents, after which the best copy must lead. */
+class BestCopySimulationTest {
+
+  @TempDir Path directory;
+
+  enum Decision {
+    REMOVE_BROKER,
+    ELECT_UNCLEANLY,
+    ALLOW_UNCLEAN_ELECTIONS
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void forcedElection_choosesTheLongestLog(Decision decision) throws IOException {
+    play(
+        incident -> {
+          leaveTheFirstReplicaBehind(incident);
+          incident.start(1, 2);
+          switch (decision) {
+            case REMOVE_BROKER -> remove(incident, 3);
+            case ELECT_UNCLEANLY -> incident.electUncleanly();
+            case ALLOW_UNCLEAN_ELECTIONS -> incident.allowUncleanElections();
+          }
+          assertLeaderHas(incident, 10);
+        });
+  }
+
+  @Test
+  void removalWhileAllAreDown_waitsForABrokerThatStartsAMomentLater() throws IOException {
+    play(
+        incident -> {
+          leaveTheFirstReplicaBehind(incident);
+          remove(incident, 3);
+          incident.life.cluster.quorum().elect();
+          incident.start(1);
+          incident.start(2);
+          assertLeaderHas(incident, 10);
+        });
+  }
+
+  @Test
+  void recordsThatAnUncleanElectionGaveUp_canBeUndeleted_evenIfTheHighWatermarkWasNotStored()
+      throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 2, 1);
+          incident.write(2);
+          incident.stop(1);
+          incident.life.model.historiesPartAt(
+              incident.life.model.ends()); // the model then looks for the records
+          incident.write(8);
+          incident.crash(2);
+          incident.start(1);
+          incident.pass(3);
+          incident.electUncleanly();
+          incident.life.model.historiesAreMerged();
+          incident.life.repair();
+          assertThat(incident.life.model.displaced()).hasSize(8);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void snapshotsOfDifferentAges_continueWithTheNewest(int newest) throws IOException {
+    play(
+        incident -> {
+          incident.create(2, 1, 2, 3);
+          incident.write(2);
+          Map<Integer, Machine.Copy> older = new TreeMap<>();
+          IntStream.of(1, 2, 3)
+              .filter(id -> id != newest)
+              .forEach(id -> older.put(id, incident.snapshot(id)));
+          incident.write(8);
+          incident.pass(7);
+          incident.crash(1, 2, 3);
+          older.forEach(incident::restore);
+          incident.life.cluster.quorum().elect();
+          incident.pass(incident.life.cluster.split().nextInt(4));
+          incident.start(1, 2, 3);
+          assertLeaderHas(incident, 10);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void logThatLostItsEndInACrash_doesNotLead_evenIfItStartsFirst(int harmed) throws IOException {
+    play(
+        incident -> {
+          incident.life.model.refuse(Excuse.INTACT_COPIES_DOWN);
+          incident.create(1, 1, 2, 3);
+          incident.write(2);
+          Machine.Copy shorter = incident.snapshot(harmed);
+          incident.write(8);
+          incident.crash(1, 2, 3);
+          incident.restoreUnnoticed(harmed, shorter);
+          incident.pass(3);
+          incident.start(harmed);
+          incident.start(1, 2, 3);
+          assertLeaderHas(incident, 10);
+        });
+  }
+
+  @Test
+  void powerCutThatOneBrokerDoesNotSurvive_needsNoOperator_andSetsNothingAside()
+      throws IOException {
+    play(
+        incident -> {
+          incident.create(2, 1, 2, 3);
+          incident.write(10);
+          incident.life.writers.write(incident.leader(), () -> {});
+          incident.crash(1, 2, 3);
+          incident.start(2, 3);
+          incident.pass(5);
+          incident.write(1);
+          incident.life.repair();
+          assertThat(incident.life.machines).allMatch(one -> one.node.setAsideLogs().isEmpty());
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void volumeThatWasNotMounted_bringsItsPartitionBack_unlessItIsAnOldCopy(boolean isOld)
+      throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 1);
+          incident.write(2);
+          Machine.Copy old = incident.snapshot(1);
+          incident.write(8);
+          incident.pass(7);
+          incident.stop(1);
+          Machine.Copy volume = incident.snapshot(1);
+          incident.life.disasters.replaceDisk(incident.life.machine(1));
+          incident.start(1);
+          incident.pass(7);
+          assertThat(incident.state().lost()).isTrue();
+
+          incident.stop(1);
+          incident.life.machine(1).restore(isOld ? old : volume);
+          incident.start(1);
+          incident.pass(1);
+          assertThat(incident.state().lost()).isEqualTo(isOld);
+          if (!isOld) {
+            assertLeaderHas(incident, 10);
+          }
+        });
+  }
+
+  @Test
+  void moveToAnotherLeader_isNoUncleanElection() throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 1);
+          incident.write(2);
+          var move =
+              new AlterPartitionReassignments.Change(
+                  incident.topic().name(), 0, false, List.of(2), 1);
+          incident.ask(
+              new AlterPartitionReassignments(List.of(move), true),
+              () -> incident.state().leader() == 2);
+          assertThat(incident.state().leaderEpoch()).isEqualTo(1);
+        });
+  }
+
+  private static void leaveTheFirstReplicaBehind(Incident incident) {
+    incident.create(1, 1, 2, 3);
+    incident.write(2);
+    incident.stop(1);
+    incident.write(8);
+    incident.stop(2);
+    incident.stop(3);
+  }
+
+  private static void remove(Incident incident, int broker) {
+    incident.ask(
+        new UnregisterBroker(broker), () -> incident.life.image().cluster().broker(broker) == null);
+  }
+
+  private static void assertLeaderHas(Incident incident, int records) {
+    assertThat(incident.leader().log().logEndOffset()).isEqualTo(records);
+  }
+
+  private void play(Consumer<Incident> steps) throws IOException {
+    for (long seed : Seeds.oneIn(6, 2)) {
+      Incident.play(seed, directory, steps);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.millrace.simulation;
+
+/**
+ * Every reason for which the {@link RecordModel} lets a record vanish or lose its offset. An excuse
+ * is allowed only if no reachable copy has the record, or if an operator has accepted the loss.
+ * {@code ExcusesTest} has a scenario for each, which fails without it. Any other failure needs a
+ * fix in the product.
+ */
+enum Excuse {
+  /** No copy: faults have harmed every replica that had to have the record. */
+  EVERY_COPY_HARMED,
+
+  /**
+   * No reachable copy: a replica that had lost the record unnoticed was elected while all intact
+   * replicas were down.
+   */
+  INTACT_COPIES_DOWN,
+
+  /** No copy: a fault has harmed the log that was set aside with the record. */
+  SET_ASIDE_COPY_HARMED,
+
+  /** The operator has forced an election. Records that a running replica has are not excused. */
+  UNCLEAN_ELECTION,
+
+  /**
+   * The operator has recovered the quorum, and no intact copy took part. A record that any disk has
+   * must still turn up in a log that was set aside.
+   */
+  RECOVERY_WITHOUT_COPY,
+
+  /**
+   * The operator has restored the quorum, and the brokers with newer records were down. Their
+   * records must still turn up in a log that was set aside.
+   */
+  TWO_HISTORIES
+}

@@ -1,0 +1,101 @@
+package io.millrace.simulation;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.metadata.kv.KvView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Shows the loss behind each {@link Excuse}. If a scenario passes without its excuse, remove both.
+ */
+class ExcusesTest {
+
+  private static final long SEED = 1;
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @EnumSource
+  void scenario_passesOnlyWithItsExcuse(Excuse excuse) throws IOException {
+    Consumer<Incident> refusal = incident -> incident.life.model.refuse(excuse);
+
+    Incident.play(SEED, directory, scenarioOf(excuse));
+
+    assertThatThrownBy(() -> Incident.play(SEED, directory, refusal.andThen(scenarioOf(excuse))))
+        .hasMessageFindingMatch("nothingElseIsGone|noOffsetHasTwoValues");
+  }
+
+  private static Consumer<Incident> scenarioOf(Excuse excuse) {
+    return switch (excuse) {
+      case EVERY_COPY_HARMED, UNCLEAN_ELECTION -> ExcusesTest::onlyDiskIsReplaced;
+      case INTACT_COPIES_DOWN -> ExcusesTest::shortenedLogStartsAlone;
+      case SET_ASIDE_COPY_HARMED -> ExcusesTest::diskWithSetAsideLogIsReplaced;
+      case RECOVERY_WITHOUT_COPY -> ExcusesTest::newestLogMissesTheRecovery;
+      case TWO_HISTORIES -> ExcusesTest::restoredNodesTakeWrites;
+    };
+  }
+
+  private static void onlyDiskIsReplaced(Incident incident) {
+    incident.create(1, 1);
+    incident.write(3);
+    incident.life.disasters.replaceDisk(incident.life.machine(1));
+  }
+
+  private static void shortenedLogStartsAlone(Incident incident) {
+    incident.create(1, 1, 2);
+    incident.write(2);
+    Machine.Copy shorter = incident.snapshot(1);
+    incident.write(3);
+    incident.crash(1, 2);
+    incident.restoreUnnoticed(1, shorter);
+    incident.start(1);
+    incident.write(3);
+  }
+
+  private static void newestLogMissesTheRecovery(Incident incident) {
+    incident.create(1, 2, 1);
+    incident.write(2);
+    KvView backup = incident.life.store();
+    incident.stop(1);
+    incident.write(3);
+    incident.life.loseLeader();
+    incident.life.machines.forEach(machine -> machine.hold(false));
+    incident.life.disasters.recoverAndCheckNames(backup, false, Set.of(), Set.of(2));
+    incident.write(3);
+  }
+
+  private static void diskWithSetAsideLogIsReplaced(Incident incident) {
+    newestLogMissesTheRecovery(incident);
+    incident.life.repair();
+    incident.life.disasters.replaceDisk(incident.life.machine(2));
+  }
+
+  private static void restoredNodesTakeWrites(Incident incident) {
+    ClusterLife life = incident.life;
+    incident.create(1, 1, 2);
+    incident.write(2);
+    Machine.Copy disk = incident.snapshot(1);
+    KvView metadata = life.store();
+    life.model.historiesPartAt(life.model.ends());
+    incident.write(3);
+    incident.pass(7);
+    life.loseLeader();
+    life.machines.forEach(machine -> machine.hold(false));
+
+    life.disasters.rewindQuorum(metadata);
+    life.machine(1).restore(disk);
+    incident.start(1);
+    incident.write(3);
+
+    life.loseLeader();
+    incident.crash(1);
+    life.disasters.recoverAndCheckNames(life.store(), false, Set.of(), Set.of());
+    life.model.historiesAreMerged();
+  }
+}

@@ -1,0 +1,158 @@
+package io.millrace.simulation;
+
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.ElectLeaders;
+import io.millrace.replication.ReplicatedPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** A life in which only the steps of a test happen, to one partition. */
+final class Incident {
+
+  private static final long SECOND = 1_000_000_000L;
+  private static final String TOPIC = "orders";
+
+  final ClusterLife life;
+  private final SimulatedCluster cluster;
+
+  private Incident(ClusterLife life) {
+    this.life = life;
+    this.cluster = life.cluster;
+  }
+
+  /** Takes the steps, repairs the cluster, and checks all records against the model. */
+  static void play(long seed, Path directory, Consumer<Incident> steps) throws IOException {
+    SimulatedCluster cluster = new SimulatedCluster(seed, false);
+    ClusterLife life =
+        new ClusterLife(cluster, Files.createTempDirectory(directory, "life"), false);
+    cluster.tell(
+        new RareStates(),
+        () -> {
+          Incident incident = new Incident(life);
+          life.prepare();
+          life.machines.forEach(Machine::startIfDown);
+          incident.await(
+              "all brokers serve", () -> life.machines.stream().allMatch(Machine::isServing));
+          steps.accept(incident);
+          life.repair();
+          life.finish();
+        });
+  }
+
+  void create(int minInSync, Integer... replicas) {
+    var topic =
+        new CreateTopics.NewTopic(
+            TOPIC,
+            -1,
+            -1,
+            Map.of(0, List.of(replicas)),
+            Map.of("min.insync.replicas", "" + minInSync));
+    ask(new CreateTopics(List.of(topic), false), () -> life.image().topics().topic(TOPIC) != null);
+  }
+
+  /** Repeats a request until it has had its effect, because the quorum loses some. */
+  void ask(ControllerRequest<?> request, BooleanSupplier isDone) {
+    for (int attempt = 0; attempt < 10 && !isDone.getAsBoolean(); attempt++) {
+      cluster.ask(request);
+      pass(1);
+    }
+    await(request.toString(), isDone);
+  }
+
+  void electUncleanly() {
+    ask(
+        new ElectLeaders(true, List.of(new ElectLeaders.Partition(TOPIC, 0))),
+        () -> state().hasLeader());
+  }
+
+  void allowUncleanElections() {
+    var change =
+        new AlterConfigs.Change(MetadataImage.UNCLEAN_ELECTION, AlterConfigs.Operation.SET, "true");
+    var resource =
+        new AlterConfigs.ResourceChange(ConfigResource.topic(TOPIC), List.of(change), false);
+    ask(
+        new AlterConfigs(List.of(resource), false),
+        () -> life.image().allowsUncleanElection(TOPIC));
+  }
+
+  TopicImage topic() {
+    return Objects.requireNonNull(life.image().topics().topic(TOPIC));
+  }
+
+  PartitionImage state() {
+    return topic().partitions().get(0);
+  }
+
+  /** Returns when the last record has just been acknowledged. */
+  void write(int records) {
+    for (int i = 0; i < records; i++) {
+      long before = life.model.acknowledged();
+      life.writers.write(leader(), () -> {});
+      await("an acknowledgement", () -> life.model.acknowledged() > before);
+    }
+  }
+
+  /** Waits for it, without any help of an operator. */
+  ReplicatedPartition leader() {
+    await(
+        "a leader",
+        () -> {
+          ReplicatedPartition replica = cluster.replica(state().leader(), topic().id(), 0);
+          return replica != null && replica.leads(state().leaderEpoch());
+        });
+    return Objects.requireNonNull(cluster.replica(state().leader(), topic().id(), 0));
+  }
+
+  /** The brokers fail at the same moment. */
+  void crash(int... brokers) {
+    IntStream.of(brokers).forEach(id -> life.machine(id).hold(false));
+  }
+
+  /** Returns when the cluster has noticed. */
+  void stop(int broker) {
+    life.machine(broker).hold(true);
+    pass(3);
+  }
+
+  void start(int... brokers) {
+    IntStream.of(brokers).forEach(id -> life.machine(id).release());
+    await(
+        "the brokers serve",
+        () -> IntStream.of(brokers).allMatch(id -> life.machine(id).isServing()));
+  }
+
+  Machine.Copy snapshot(int broker) {
+    return life.machine(broker).copy();
+  }
+
+  void restore(int broker, Machine.Copy snapshot) {
+    life.disasters.restoreDisk(life.machine(broker), snapshot);
+  }
+
+  /** Puts older logs back, beside the newest mark. */
+  void restoreUnnoticed(int broker, Machine.Copy snapshot) {
+    Machine.Copy now = snapshot(broker);
+    restore(broker, new Machine.Copy(snapshot.logs(), now.home(), now.mark()));
+  }
+
+  void pass(int seconds) {
+    cluster.time().runFor(seconds * SECOND);
+  }
+
+  void await(String what, BooleanSupplier condition) {
+    cluster.time().runUntil(what, condition, 30 * SECOND);
+  }
+}
