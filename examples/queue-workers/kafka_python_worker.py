@@ -5,11 +5,12 @@ from kafka import KafkaConsumer, KafkaProducer
 
 JOB_SECONDS = float(os.environ.get("JOB_SECONDS", 0))
 RENEW_SECONDS = float(os.environ.get("RENEW_SECONDS", 5))  # at most a third of the lock
+API_VERSION = (2, 5)  # kafka-python otherwise fails, or guesses too old a version, if a broker is slow to answer
 
 bootstrap, view = sys.argv[1:]
-producer = KafkaProducer(bootstrap_servers=bootstrap, retries=100)
+producer = KafkaProducer(bootstrap_servers=bootstrap, api_version=API_VERSION, retries=100)
 # Without a group id, the consumer reads all partitions.
-consumer = KafkaConsumer(view, bootstrap_servers=bootstrap)
+consumer = KafkaConsumer(view, bootstrap_servers=bootstrap, api_version=API_VERSION)
 
 
 def say(line):
