@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +72,7 @@ class SlowQueueWorkersIT {
     List<Process> workers = new ArrayList<>();
     try (Admin admin = Admin.builder().bootstrapServers(cluster.address(1)).build()) {
       sendOneJobToEachBroker(admin, topic);
-      Process slow = startWorker(script, topic, 6, output);
+      Process slow = startWorker(script, topic, 6, 0.5, output);
       workers.add(slow);
       Await.until(
           "the slow worker has all jobs",
@@ -79,7 +81,7 @@ class SlowQueueWorkersIT {
               admin.describeQueue(topic, topic).join().stream()
                   .allMatch(one -> one.inFlight() == one.depth()));
       // This worker would take every job whose lock expires.
-      workers.add(startWorker(script, topic, 0, output));
+      workers.add(startWorker(script, topic, 0, 0.5, output));
       Await.until("a job is done", PATIENCE, () -> !lines(output, "accept").isEmpty());
       slow.destroy();
 
@@ -93,6 +95,32 @@ class SlowQueueWorkersIT {
             "accept 1 attempt 1", "accept 2 attempt 1", "accept 3 attempt 1");
     assertThat(lines(output, "result")).hasSize(3);
     assertThat(lines(output, "return")).isNotEmpty();
+  }
+
+  @Test
+  void jobsThatWaitBehindThoseOfOtherBrokers_stayLockedWithoutRenewals() throws Exception {
+    ForeignClient.CONFLUENT_PYTHON.assumeInstalled();
+    Path output = directory.resolve("waiting");
+    try (Admin admin = Admin.builder().bootstrapServers(cluster.address(1)).build()) {
+      sendOneJobToEachBroker(admin, "waiting");
+    }
+    long expiredBefore = expiredLocks();
+
+    Process worker = startWorker("librdkafka_worker.py", "waiting", 2, 1_000, output);
+    try {
+      Await.until("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
+    } finally {
+      worker.destroyForcibly();
+    }
+
+    assertThat(expiredLocks()).isEqualTo(expiredBefore);
+  }
+
+  private static long expiredLocks() {
+    return cluster.running().stream()
+        .mapToLong(
+            node -> Objects.requireNonNull(node.metrics().getValues().get("share-locks-expired")))
+        .sum();
   }
 
   private static void sendOneJobToEachBroker(Admin admin, String topic) {
@@ -112,7 +140,8 @@ class SlowQueueWorkersIT {
     admin.createQueue(topic, topic).join();
   }
 
-  private static Process startWorker(String script, String topic, int jobSeconds, Path output)
+  private static Process startWorker(
+      String script, String topic, int jobSeconds, double renewSeconds, Path output)
       throws IOException {
     var builder =
         new ProcessBuilder(
@@ -129,7 +158,7 @@ class SlowQueueWorkersIT {
                 "JOB_SECONDS",
                 Integer.toString(jobSeconds),
                 "RENEW_SECONDS",
-                "0.5"));
+                Double.toString(renewSeconds)));
     return builder
         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
         .redirectError(ProcessBuilder.Redirect.INHERIT)
