@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALL;
 import static io.millrace.protocol.acl.AclOperation.ALTER;
 import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
@@ -536,7 +537,7 @@ class AclsTest {
 
     CompletableFuture<Node> starting = Node.start(NodeConfig.from(properties));
     CompletableFuture<ResponseMessage> first = new CompletableFuture<>();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             broker
                 .connect(port, ConnectionConfig.withClientId("early"))

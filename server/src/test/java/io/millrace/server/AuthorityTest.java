@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -447,7 +448,7 @@ class AuthorityTest {
                             .build()))
                 .build(),
             Duration.ofSeconds(20)));
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> nodes.stream().allMatch(node -> node.image().topics().topic(TOPIC) != null));
     PartitionImage partition = topic().partitions().get(0);
     return partition.leader() == nodes.get(0).config().quorum().nodeId()

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.config.InitialUser;
@@ -41,7 +42,7 @@ class BrokerLoginTest {
     List<CompletableFuture<Node>> starts =
         files.stream().map(NodeConfig::from).map(Node::start).toList();
     List<Node> nodes = starts.stream().map(TestNodes::await).toList();
-    TestNodes.awaitTrue(() -> !nodes.get(0).image().credentials().users().isEmpty());
+    Await.awaitTrue(() -> !nodes.get(0).image().credentials().users().isEmpty());
     Map<String, Object> client =
         Map.of(
             "bootstrap.servers",

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +104,7 @@ class ClientQuotasTest {
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);
       List<String> values = new ArrayList<>();
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             boolean throttled = metric(consumer.metrics(), "fetch-throttle-time-max") >= millis;
             consumer.poll(Duration.ofMillis(20)).forEach(record -> values.add(record.value()));

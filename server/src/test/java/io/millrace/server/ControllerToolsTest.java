@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALTER;
 import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE;
@@ -120,7 +121,7 @@ class ControllerToolsTest {
     for (Node node : nodes) {
       await(node.metadata().client().send(new CreateAcls(acls), TimeUnit.MINUTES.toNanos(1)));
     }
-    TestNodes.awaitTrue(() -> !advertised().isEmpty());
+    Await.awaitTrue(() -> !advertised().isEmpty());
   }
 
   @AfterAll

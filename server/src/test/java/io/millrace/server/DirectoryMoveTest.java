@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,7 +62,7 @@ class DirectoryMoveTest {
       try (Writer writer = new Writer(client)) {
         for (int move = 0; move < MOVES; move++) {
           int before = writer.acknowledged.get();
-          TestNodes.awaitTrue(() -> writer.acknowledged.get() >= before + 5_000);
+          Await.awaitTrue(() -> writer.acknowledged.get() >= before + 5_000);
           moveToTheOther(admin);
         }
         sent = writer.finish();
@@ -122,7 +123,7 @@ class DirectoryMoveTest {
       for (Path parent : List.of(link, disk)) {
         String name = pathOf(admin).endsWith("a") ? "b" : "a";
         move(admin, parent.resolve(name).toString());
-        TestNodes.awaitTrue(() -> pathOf(admin).equals(link.resolve(name).toString()));
+        Await.awaitTrue(() -> pathOf(admin).equals(link.resolve(name).toString()));
       }
     } finally {
       TestNodes.await(node.kill());
@@ -154,11 +155,11 @@ class DirectoryMoveTest {
       setRate(admin, 1);
       String other = otherPath(admin);
       move(admin, other);
-      TestNodes.awaitTrue(() -> replicaIn(admin, other).size() > 0);
+      Await.awaitTrue(() -> replicaIn(admin, other).size() > 0);
 
       setRate(admin, 100_000_000);
 
-      TestNodes.awaitTrue(() -> pathOf(admin).equals(other));
+      Await.awaitTrue(() -> pathOf(admin).equals(other));
     } finally {
       TestNodes.await(node.kill());
     }
@@ -214,7 +215,7 @@ class DirectoryMoveTest {
   private void moveToTheOther(Admin admin) throws Exception {
     String other = otherPath(admin);
     move(admin, other);
-    TestNodes.awaitTrue(() -> pathOf(admin).equals(other));
+    Await.awaitTrue(() -> pathOf(admin).equals(other));
   }
 
   private static void move(Admin admin, String path) throws Exception {

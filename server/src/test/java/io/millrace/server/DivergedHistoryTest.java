@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -116,14 +117,14 @@ class DivergedHistoryTest {
 
     CompletableFuture<Node> refused = start(2);
 
-    TestNodes.awaitTrue(() -> waitingFor.contains("gone back in time"));
+    Await.awaitTrue(() -> waitingFor.contains("gone back in time"));
     Path file = directory.resolve("2").resolve(PositionFile.NAME);
     assertThat(waitingFor).contains("quorum recover", "--adopt-topics", file.toString());
     healthOfOne.awaitFound(Check.METADATA_DIVERGED);
     assertThat(one.image().cluster().broker(2)).isNull();
 
     refused.cancel(false);
-    TestNodes.awaitTrue(() -> waitingFor.isEmpty());
+    Await.awaitTrue(() -> waitingFor.isEmpty());
     Files.delete(file);
     TestNodes.await(start(2));
     healthOfOne.awaitCleared(Check.METADATA_DIVERGED);
@@ -137,16 +138,16 @@ class DivergedHistoryTest {
     create(one, "payments", 1);
     long revision = one.image().revision();
     List<Path> logs = List.of(directory.resolve("1"));
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> PositionFile.newest(PositionFile.readAll(logs)).last().revision() >= revision);
     one.close();
     replace("1/__metadata", "snapshot");
 
     CompletableFuture<Node> refused = start(1);
 
-    TestNodes.awaitTrue(() -> waitingFor.contains("gone back in time"));
+    Await.awaitTrue(() -> waitingFor.contains("gone back in time"));
     assertThat(refused.cancel(false)).isTrue();
-    TestNodes.awaitTrue(() -> waitingFor.isEmpty());
+    Await.awaitTrue(() -> waitingFor.isEmpty());
     assertThat(directory.resolve("1/payments-0")).isDirectory();
   }
 
@@ -173,9 +174,9 @@ class DivergedHistoryTest {
     replace("1", "snapshot");
     assertThat(send(TestNodes.await(start(1)), "written")).isEqualTo(1);
     CompletableFuture<Node> refused = start(2);
-    TestNodes.awaitTrue(() -> waitingFor.contains("gone back in time"));
+    Await.awaitTrue(() -> waitingFor.contains("gone back in time"));
     refused.cancel(false);
-    TestNodes.awaitTrue(() -> waitingFor.isEmpty());
+    Await.awaitTrue(() -> waitingFor.isEmpty());
     stopAll();
 
     try (var recovery = new QuorumRecovery(config(1), null, Clock.system())) {
@@ -207,7 +208,7 @@ class DivergedHistoryTest {
           .all()
           .get();
     }
-    TestNodes.awaitTrue(() -> state(two, "payments").replicas().equals(List.of(2)));
+    Await.awaitTrue(() -> state(two, "payments").replicas().equals(List.of(2)));
     stopAll();
     replace("1", "snapshot");
     Files.delete(directory.resolve("2").resolve(PositionFile.NAME));
@@ -219,7 +220,7 @@ class DivergedHistoryTest {
 
     Node restarted = TestNodes.await(start(2));
 
-    TestNodes.awaitTrue(() -> !setAsideLogs(restarted).isEmpty());
+    Await.awaitTrue(() -> !setAsideLogs(restarted).isEmpty());
     assertThat(setAsideLogs(restarted)).containsExactly("SUPERSEDED payments 1");
   }
 
@@ -229,7 +230,7 @@ class DivergedHistoryTest {
 
   private static void awaitInSync(Node node, String... topics) throws Exception {
     for (String topic : topics) {
-      TestNodes.awaitTrue(() -> state(node, topic).isr().size() == 2);
+      Await.awaitTrue(() -> state(node, topic).isr().size() == 2);
     }
   }
 
@@ -276,7 +277,7 @@ class DivergedHistoryTest {
     try (Admin admin = Admin.create(client(via))) {
       admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
     }
-    TestNodes.awaitTrue(() -> via.image().topics().topic(topic) != null);
+    Await.awaitTrue(() -> via.image().topics().topic(topic) != null);
   }
 
   /** Returns the offset of the record. */

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,7 +67,7 @@ class FailedDirectoryTest {
     Files.writeString(bad, "not a directory");
     Node crippled = TestNodes.start(properties);
     try (Admin admin = admin(crippled)) {
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
       // Not created again in the good one: that would be a loss.
       assertThat(partitions(admin))
@@ -110,7 +111,7 @@ class FailedDirectoryTest {
     for (int start = 0; start < 2; start++) {
       Node crippled = TestNodes.start(properties); // finds an empty directory
       try (Admin admin = admin(crippled)) {
-        TestNodes.awaitTrue(
+        Await.awaitTrue(
             () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
       } finally {
         TestNodes.await(crippled.stop());
@@ -145,7 +146,7 @@ class FailedDirectoryTest {
     for (int start = 0; start < 2; start++) {
       try (Node node = TestNodes.start(properties);
           Admin admin = admin(node)) {
-        TestNodes.awaitTrue(() -> partitions(admin).stream().allMatch(one -> one.leader() == null));
+        Await.awaitTrue(() -> partitions(admin).stream().allMatch(one -> one.leader() == null));
       }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.Uuid;
@@ -63,7 +64,7 @@ final class GroupCalls {
   /** Waits until the group has a coordinator, and returns that node. */
   static Node awaitCoordinator(List<Node> nodes, String group) {
     AtomicReference<Node> found = new AtomicReference<>();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           findCoordinators(nodes.get(0), (byte) 0, group);
           TopicImage topic = nodes.get(0).image().topics().topic(GroupCoordinator.TOPIC);

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,7 +100,7 @@ class GroupServiceTest {
             "log.dirs",
             directory.resolve("2").toString()));
     try (Node second = TestNodes.start(properties)) {
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () ->
               second.image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
                   .allMatch(state -> state.reassignment() == null && state.isr().size() == 2));
@@ -214,7 +215,7 @@ class GroupServiceTest {
     GroupCalls.commitForAMoment(node, finished, "read", 2);
 
     // then
-    TestNodes.awaitTrue(() -> GroupCalls.committed(node, finished, "read") == -1);
+    Await.awaitTrue(() -> GroupCalls.committed(node, finished, "read") == -1);
     assertThat(GroupCalls.committed(node, finished, "unread")).isEqualTo(-1);
     assertThat(GroupCalls.committed(node, GROUP, "read")).isEqualTo(2);
     assertThat(GroupCalls.committed(node, GROUP, "unread")).isEqualTo(1);
@@ -273,7 +274,7 @@ class GroupServiceTest {
           .get();
       admin.electLeaders(ElectionType.PREFERRED, Set.of(shard)).partitions().get();
     }
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> nodes.stream().allMatch(node -> partition(node).leader() == replicas.get(0)));
   }
 
@@ -283,7 +284,7 @@ class GroupServiceTest {
     startThreeWithOneShard();
     createTopic(nodes.get(0), "orders");
     Node first = GroupCalls.awaitCoordinator(nodes, GROUP);
-    TestNodes.awaitTrue(() -> partition(first).isr().size() == 3);
+    Await.awaitTrue(() -> partition(first).isr().size() == 3);
     assertThat(GroupCalls.commit(first, GROUP, "orders", 7)).isZero();
 
     // when it is killed
@@ -342,7 +343,7 @@ class GroupServiceTest {
       admin.deleteTopics(List.of("orders")).all().get(30, TimeUnit.SECONDS);
     }
     long recordsAtLeast = (long) groups * partitions;
-    TestNodes.awaitTrue(() -> again.groups().stats().records() >= recordsAtLeast);
+    Await.awaitTrue(() -> again.groups().stats().records() >= recordsAtLeast);
     assertThat(again.groups().stats().batches()).isGreaterThan(1);
   }
 
@@ -365,7 +366,7 @@ class GroupServiceTest {
     for (int i = 0; i <= 200; i++) {
       assertThat(GroupCalls.commit(node, "group-" + i % 7, "orders", i)).isZero();
     }
-    TestNodes.awaitTrue(() -> node.metrics().getValues().get("log-cleaner-bytes-written") > 0);
+    Await.awaitTrue(() -> node.metrics().getValues().get("log-cleaner-bytes-written") > 0);
 
     // when
     TestNodes.await(node.stop());
@@ -418,7 +419,7 @@ class GroupServiceTest {
   }
 
   private void awaitThreeInSync() {
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             nodes.get(0).image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
                 .allMatch(partition -> partition.isr().size() == 3));

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -69,7 +70,7 @@ final class GroupStorm {
 
   void join() {
     for (Member member : members) {
-      TestNodes.awaitTrue(() -> tryJoin(member));
+      Await.awaitTrue(() -> tryJoin(member));
     }
   }
 
@@ -186,7 +187,7 @@ final class GroupStorm {
   /** Waits for the given number of further rounds in which every group commits successfully. */
   void awaitRounds(int more) {
     int goal = rounds.get() + more;
-    TestNodes.awaitTrue(() -> rounds.get() >= goal);
+    Await.awaitTrue(() -> rounds.get() >= goal);
   }
 
   void end() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALL;
 
 import io.millrace.metadata.image.AclsImage;
@@ -73,7 +74,7 @@ final class GuardedNode implements AutoCloseable {
     create(TOPIC);
     GroupCalls.awaitCoordinator(List.of(node), GROUP);
     GroupCalls.findCoordinators(node, (byte) 1, TRANSACTION);
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             Messages.errorsOf(send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()))
                 .contains(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND));
@@ -141,7 +142,7 @@ final class GuardedNode implements AutoCloseable {
         CompletableFuture.allOf(
             controller.send(new DeleteAcls(others), TIMEOUT.toNanos()),
             controller.send(new CreateAcls(acls), TIMEOUT.toNanos())));
-    TestNodes.awaitTrue(() -> node.image().acls().equals(AclsImage.of(acls)));
+    Await.awaitTrue(() -> node.image().acls().equals(AclsImage.of(acls)));
   }
 
   ResponseMessage create(String topic) {

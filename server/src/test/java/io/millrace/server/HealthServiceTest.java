@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.jwk.Curve;
@@ -128,7 +129,7 @@ class HealthServiceTest {
     start();
     createOrders(Map.of("remote.storage.enable", "true"));
     var partition = new TopicPartition("orders", 0);
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             admin
                     .listOffsets(Map.of(partition, OffsetSpec.latestTiered()))
@@ -141,7 +142,7 @@ class HealthServiceTest {
 
     store.fail();
     sendOrder();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             health
                 .report()
@@ -175,7 +176,7 @@ class HealthServiceTest {
     second.remove("advertised.listeners");
     Node corrected = TestNodes.start(second);
     try (corrected) {
-      TestNodes.awaitTrue(() -> node.image().cluster().isActive(2));
+      Await.awaitTrue(() -> node.image().cluster().isActive(2));
       health.awaitCleared(Check.BROKER_SILENT);
     }
   }
@@ -191,7 +192,7 @@ class HealthServiceTest {
         List.of(
             new TopicInfo("orders", 1, tooManyReplicas, List.of()),
             new TopicInfo("sums", 1, tooManyReplicas, List.of())));
-    TestNodes.awaitTrue(() -> findingsOf(creator).size() == 2);
+    Await.awaitTrue(() -> findingsOf(creator).size() == 2);
 
     createOrders(Map.of());
     assertThat(findingsOf(creator))

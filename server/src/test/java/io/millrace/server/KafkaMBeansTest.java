@@ -1,7 +1,7 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.awaitTrue;
-import static io.millrace.server.TestNodes.eventually;
+import static io.millrace.testing.Await.awaitTrue;
+import static io.millrace.testing.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static io.millrace.server.TestNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -85,7 +86,7 @@ class KafkaPoliciesTest {
 
     var streams = new StreamsTopicCreator(metadata, node.config().topics(), Clock.system());
     var topics = List.of(TopicInfo.builder().name("app-changelog").partitions(1).build());
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () ->
             streams
                 .create("app", topics)

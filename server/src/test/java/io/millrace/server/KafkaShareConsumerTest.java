@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,7 +84,7 @@ class KafkaShareConsumerTest {
         var second =
             consumer(
                 "jobs", Map.of("share.acquire.mode", "record_limit", "max.poll.records", "7"))) {
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             for (var consumer : List.of(first, second)) {
               consumer.poll(Duration.ofMillis(10)).forEach(record -> received.add(record.value()));
@@ -125,7 +126,7 @@ class KafkaShareConsumerTest {
       commit(consumer);
     }
 
-    TestNodes.awaitTrue(() -> metric("share-dead-letters-written") > before);
+    Await.awaitTrue(() -> metric("share-dead-letters-written") > before);
     configureGroup("dlq.large", Map.of());
     try (var consumer = consumer("dlq.large", Map.of())) {
       assertThat(receive(consumer, 1).get(0).value()).hasSameSizeAs(value);
@@ -159,7 +160,7 @@ class KafkaShareConsumerTest {
       }
     }
 
-    TestNodes.awaitTrue(() -> metric("share-dead-letters-written") > before);
+    Await.awaitTrue(() -> metric("share-dead-letters-written") > before);
     configureGroup("dlq.poison", Map.of());
     try (var consumer = consumer("dlq.poison", Map.of())) {
       var letter = receive(consumer, 1).get(0);
@@ -233,7 +234,7 @@ class KafkaShareConsumerTest {
             plain.send(new ProducerRecord<>("metered", "x".repeat(8_000)));
             assertThat(receive(consumer, 1).get(0).deliveryCount()).contains((short) 1);
           };
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             exchange.run();
             return consumer.metrics().values().stream()
@@ -256,7 +257,7 @@ class KafkaShareConsumerTest {
   private static List<ConsumerRecord<String, String>> receive(
       KafkaShareConsumer<String, String> consumer, int atLeast) {
     List<ConsumerRecord<String, String>> received = new ArrayList<>();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           consumer.poll(Duration.ofMillis(50)).forEach(received::add);
           return received.size() >= atLeast;

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ErrorCode;
@@ -86,7 +87,7 @@ class NearestReplicaTest {
           .all()
           .get();
       Node third = nodes.get(1);
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> fetch(third, "rack-3").errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
       assertThat(fetch(third, "rack-3").preferredReadReplica()).isEqualTo(1);
       assertThat(fetch(third, "").preferredReadReplica()).isEqualTo(-1);
@@ -121,7 +122,7 @@ class NearestReplicaTest {
 
   private static void read(KafkaConsumer<byte[], byte[]> consumer, int records) {
     int[] found = new int[1];
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           found[0] += consumer.poll(Duration.ofMillis(100)).count();
           return found[0] >= records;

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -76,7 +77,7 @@ class NodeExtensionTest {
     try (Node failing = start(TestNodes.single(directory.resolve("a")), recorder("a"));
         Node other = start(TestNodes.single(directory.resolve("b")))) {
       var names = new ObjectName("io.millrace:type=Node,id=1,*");
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> ManagementFactory.getPlatformMBeanServer().queryNames(names, null).size() >= 2);
 
       created.join().fatal("disk lost", null);

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
@@ -44,7 +45,7 @@ final class NodeHealth {
   private HealthReport await(Predicate<HealthReport> condition) {
     var last = new AtomicReference<HealthReport>();
     try {
-      TestNodes.awaitTrue(() -> condition.test(last.updateAndGet(earlier -> report())));
+      Await.awaitTrue(() -> condition.test(last.updateAndGet(earlier -> report())));
       return Objects.requireNonNull(last.get());
     } catch (AssertionError e) {
       List<String> causes = report().findings().stream().map(Finding::cause).toList();

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -246,12 +247,12 @@ class NodeStartTest {
     Properties properties = TestNodes.single(directory);
     properties.setProperty("unclean.leader.election.enable", "true");
     try (Node node = TestNodes.start(properties)) {
-      TestNodes.awaitTrue(() -> "true".equals(uncleanElectionInForce(node)));
+      Await.awaitTrue(() -> "true".equals(uncleanElectionInForce(node)));
     }
 
     properties.remove("unclean.leader.election.enable");
     try (Node node = TestNodes.start(properties)) {
-      TestNodes.awaitTrue(() -> uncleanElectionInForce(node) == null);
+      Await.awaitTrue(() -> uncleanElectionInForce(node) == null);
     }
   }
 

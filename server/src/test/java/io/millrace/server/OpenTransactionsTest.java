@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.TopicPartitionId;
@@ -31,10 +32,10 @@ class OpenTransactionsTest {
   @TempDir private Path directory;
 
   private static InitProducerIdResponse register(Node node) {
-    TestNodes.awaitTrue( // creates the internal topic
+    Await.awaitTrue( // creates the internal topic
         () -> GroupCalls.findCoordinators(node, TRANSACTION, "payments").get(0).errorCode() == 0);
     InitProducerIdResponse[] producer = new InitProducerIdResponse[1];
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           producer[0] =
               (InitProducerIdResponse)

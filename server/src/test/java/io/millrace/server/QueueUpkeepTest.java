@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
@@ -76,11 +77,11 @@ class QueueUpkeepTest {
   void retentionAndCompaction_waitForMessages_unlessTheTopicSetsALimit() throws Exception {
     createQueue("jobs", "cleanup.policy", "compact,delete");
     createQueue("limited", "retention.ms", "1000");
-    TestNodes.awaitTrue(() -> logStart("limited") == 3);
+    Await.awaitTrue(() -> logStart("limited") == 3);
     assertThat(logStart("jobs")).isZero();
 
     admin.alterShareGroupOffsets("jobs", Map.of(new TopicPartition("jobs", 0), 1L)).all().get();
-    TestNodes.awaitTrue(() -> logStart("jobs") > 0);
+    Await.awaitTrue(() -> logStart("jobs") > 0);
 
     try (var consumer = consumer()) {
       assertThat(receive(consumer).offset()).isOne();
@@ -95,7 +96,7 @@ class QueueUpkeepTest {
     config.put("errors.deadletterqueue.auto.create.topics.enable", "true");
     start();
 
-    TestNodes.awaitTrue(() -> node.metrics().getValues().get("share-dead-letters-written") == 1);
+    Await.awaitTrue(() -> node.metrics().getValues().get("share-dead-letters-written") == 1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.READ;
 import static io.millrace.server.GuardedNode.allow;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -76,7 +77,7 @@ class QueueViewsTest {
     broker.grant(GuardedNode.EVERYTHING);
     broker.create(topic);
     for (String value : List.of("a", "b", "c")) {
-      TestNodes.awaitTrue(() -> !fails(produce(data(topic, "key", value))));
+      Await.awaitTrue(() -> !fails(produce(data(topic, "key", value))));
     }
   }
 
@@ -241,7 +242,7 @@ class QueueViewsTest {
 
     Job take() {
       List<Job> jobs = new ArrayList<>();
-      TestNodes.awaitTrue(() -> jobs.addAll(poll()));
+      Await.awaitTrue(() -> jobs.addAll(poll()));
       assertThat(jobs).hasSize(1);
       return jobs.get(0);
     }

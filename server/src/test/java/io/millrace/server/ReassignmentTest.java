@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,14 +86,14 @@ class ReassignmentTest {
     limitMoves();
     assertThat(defaultsOfBrokers()).hasSize(1);
     move(2, 3);
-    TestNodes.awaitTrue(() -> moving().isEmpty());
+    Await.awaitTrue(() -> moving().isEmpty());
 
-    TestNodes.awaitTrue(() -> defaultsOfBrokers().isEmpty());
+    Await.awaitTrue(() -> defaultsOfBrokers().isEmpty());
     assertThat(replicas()).containsExactly(2, 3);
     assertThat(describe().isr()).hasSize(2);
     produce();
     assertThat(consume()).isEqualTo(2 * RECORDS);
-    TestNodes.awaitTrue(() -> brokersWithLog().equals(List.of(2, 3)));
+    Await.awaitTrue(() -> brokersWithLog().equals(List.of(2, 3)));
   }
 
   @Test

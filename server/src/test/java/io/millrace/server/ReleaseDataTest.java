@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -125,7 +126,7 @@ class ReleaseDataTest {
       assertThat(TestNodes.await(waiting)).contains("stop all nodes");
     } finally {
       start.cancel(false);
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () ->
               Thread.getAllStackTraces().keySet().stream()
                   .noneMatch(thread -> thread.getName().equals("node-start@1")));
@@ -185,7 +186,7 @@ class ReleaseDataTest {
         new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(ORDERS));
       consumer.seekToBeginning(List.of(ORDERS));
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
             return values.size() >= 10;

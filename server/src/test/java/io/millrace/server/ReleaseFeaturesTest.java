@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class ReleaseFeaturesTest {
               node,
               new ProducerRecord<>(
                   HISTORY.topic(), 0, archive.clock().wallMillis(), "key", "third"));
-      TestNodes.awaitTrue(() -> lastUploaded(admin) >= offset);
+      Await.awaitTrue(() -> lastUploaded(admin) >= offset);
       assertThat(read(node, HISTORY, 3)).containsExactly("first", "second", "third");
     }
   }
@@ -137,7 +138,7 @@ class ReleaseFeaturesTest {
   private static List<String> collect(
       Function<Duration, ConsumerRecords<String, String>> poll, int count) {
     List<String> values = new ArrayList<>();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           poll.apply(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
           return values.size() >= count;

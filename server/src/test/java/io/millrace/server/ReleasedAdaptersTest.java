@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,7 +177,7 @@ class ReleasedAdaptersTest {
       try (var upkeep = new StorageUpkeep(often.quorum().nodeId(), store, clock)) {
         upkeep.start(often, node.groups(), new ServerMetrics());
 
-        TestNodes.awaitTrue(
+        Await.awaitTrue(
             () -> {
               // Commits again, in case the node's own first backup has overwritten this one.
               GroupCalls.commit(node, "billing", "orders", offset.incrementAndGet());

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -61,17 +62,17 @@ class RestoreTest {
     send();
     three.close();
     two.close();
-    TestNodes.awaitTrue(() -> state().isr().equals(List.of(2)));
+    Await.awaitTrue(() -> state().isr().equals(List.of(2)));
 
     if (snapshot) {
       Files.delete(directory.resolve("backup/.clean-shutdown"));
       TestNodes.await(start(2, "backup"));
-      TestNodes.awaitTrue(() -> state().leader() == 2);
+      Await.awaitTrue(() -> state().leader() == 2);
       TestNodes.await(start(3, "3"));
     } else {
       CompletableFuture<Node> restored = start(2, "backup");
       TestNodes.await(start(3, "3"));
-      TestNodes.awaitTrue(() -> state().leader() == 3);
+      Await.awaitTrue(() -> state().leader() == 3);
       TestNodes.await(restored);
     }
 
@@ -87,7 +88,7 @@ class RestoreTest {
     send();
     three.close();
     two.close();
-    TestNodes.awaitTrue(() -> state().isr().equals(List.of(2)));
+    Await.awaitTrue(() -> state().isr().equals(List.of(2)));
 
     TestNodes.await(start(2, "backup"));
     assertThat(state().hasLeader()).isFalse();
@@ -137,7 +138,7 @@ class RestoreTest {
 
   /** Copies the files of node 2 while it runs, again if a temporary file has gone meanwhile. */
   private void takeSnapshot() {
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           try {
             FileTrees.copy(directory.resolve("2"), directory.resolve("backup"));
@@ -180,7 +181,7 @@ class RestoreTest {
 
   /** Returns the offset of the record. */
   private long send() throws Exception {
-    TestNodes.awaitTrue(() -> state().isr().size() == state().replicas().size());
+    Await.awaitTrue(() -> state().isr().size() == state().replicas().size());
     try (var producer =
         new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
       return producer.send(new ProducerRecord<>("t", "v")).get().offset();

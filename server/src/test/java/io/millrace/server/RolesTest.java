@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -89,7 +90,7 @@ class RolesTest {
       admin.createTopics(List.of(new NewTopic("t", 4, (short) 2))).all().get(20, TimeUnit.SECONDS);
       consumer.subscribe(List.of("t"));
       producer.send(new ProducerRecord<>("t", new byte[10])).get(20, TimeUnit.SECONDS);
-      TestNodes.awaitTrue(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+      Await.awaitTrue(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
 
       // when
       voter.close();

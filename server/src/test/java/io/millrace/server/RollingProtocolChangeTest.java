@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -132,7 +133,7 @@ class RollingProtocolChangeTest {
     }
 
     Member awaitAssigned() {
-      TestNodes.awaitTrue(() -> assigned || failure.get() != null);
+      Await.awaitTrue(() -> assigned || failure.get() != null);
       return this;
     }
 
@@ -191,7 +192,7 @@ class RollingProtocolChangeTest {
     assertThat(typeOfGroup()).isEqualTo(GroupType.CLASSIC);
     stop.set(true);
     producing.join();
-    TestNodes.awaitTrue(() -> seen.size() == sent.get() || failure.get() != null);
+    Await.awaitTrue(() -> seen.size() == sent.get() || failure.get() != null);
     for (Member member : members) {
       member.close();
     }
@@ -220,7 +221,7 @@ class RollingProtocolChangeTest {
         KafkaProducer<Integer, Integer> producer =
             new KafkaProducer<>(client(), new IntegerSerializer(), new IntegerSerializer())) {
       Member first = new Member(latest).awaitAssigned();
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             producer.send(new ProducerRecord<>(TOPIC, 0, 0, 0));
             return seen.contains(0) || failure.get() != null;
@@ -234,7 +235,7 @@ class RollingProtocolChangeTest {
       producer.send(new ProducerRecord<>(TOPIC, PARTITIONS, 77, 77)).get(30, TimeUnit.SECONDS);
 
       Member second = new Member(latest);
-      TestNodes.awaitTrue(() -> seen.contains(77) || failure.get() != null);
+      Await.awaitTrue(() -> seen.contains(77) || failure.get() != null);
       second.close();
     }
     assertThat(failure.get()).isNull();

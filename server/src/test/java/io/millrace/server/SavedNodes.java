@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
@@ -167,7 +168,7 @@ final class SavedNodes {
   void assertFirstServes(List<Integer> wanted) throws Exception {
     try (Admin admin = admin()) {
       do {
-        TestNodes.awaitTrue(() -> isLedByFirst(admin, wanted));
+        Await.awaitTrue(() -> isLedByFirst(admin, wanted));
         Map<Integer, List<String>> read = read(wanted);
         wanted.forEach(at -> assertThat(read.get(at)).as("partition %d", at).isEqualTo(committed));
       } while (!isLedByFirst(admin, wanted));

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
@@ -141,7 +142,7 @@ class SmallDisksTest {
     start(1);
 
     configure(ConfigResource.Type.BROKER, "1", "log.disk.reserve.bytes", 30L << 30);
-    TestNodes.awaitTrue(() -> health(1).has(Check.DISK_RESERVE));
+    Await.awaitTrue(() -> health(1).has(Check.DISK_RESERVE));
     produceUntilRefused();
 
     try (var producer = producer(true)) {
@@ -225,7 +226,7 @@ class SmallDisksTest {
       consumer.seekToBeginning(List.of(EVENTS));
       assertThat(consumer.endOffsets(List.of(EVENTS))).containsEntry(EVENTS, (long) acknowledged);
       List<Integer> read = new ArrayList<>();
-      TestNodes.awaitTrue(
+      Await.awaitTrue(
           () -> {
             consumer
                 .poll(Duration.ofMillis(100))

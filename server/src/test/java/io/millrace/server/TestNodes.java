@@ -42,12 +42,4 @@ final class TestNodes {
     return future.orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /** Repeats the assertions until they hold. The failure says what they saw last. */
-  static void eventually(Runnable assertions) {
-    Await.eventually(assertions::run);
   }
-
-  static void awaitTrue(BooleanSupplier condition) {
-    Await.awaitTrue(condition::getAsBoolean);
-  }
-}

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -104,7 +105,7 @@ class TieredClientsTest {
             .alterPartitionReassignments(
                 Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(2)))))
             .all());
-    TestNodes.awaitTrue(() -> await(admin.listPartitionReassignments().reassignments()).isEmpty());
+    Await.awaitTrue(() -> await(admin.listPartitionReassignments().reassignments()).isEmpty());
 
     assertThat(offset(partition, OffsetSpec.earliest())).isZero();
     assertThat(offset(partition, OffsetSpec.latestTiered())).isEqualTo(1004);
@@ -171,7 +172,7 @@ class TieredClientsTest {
   private static List<String> keys(
       Function<Duration, ConsumerRecords<String, String>> poll, int count) {
     List<String> keys = new ArrayList<>();
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           poll.apply(Duration.ofMillis(50)).forEach(record -> keys.add(record.key()));
           return keys.size() >= count;
@@ -208,7 +209,7 @@ class TieredClientsTest {
   }
 
   private static void awaitLocalStart(TopicPartition partition, long offset) {
-    TestNodes.awaitTrue(() -> offset(partition, OffsetSpec.earliestLocal()) == offset);
+    Await.awaitTrue(() -> offset(partition, OffsetSpec.earliestLocal()) == offset);
   }
 
   private static long offset(TopicPartition partition, OffsetSpec spec) {

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.TopicImage;
@@ -149,7 +150,7 @@ class WideRequestsTest {
         new AlterReplicaLogDirsRequest(List.of(new AlterReplicaLogDir(sameDirectory, replicas))));
 
     succeed(reassign(TOPIC, PARTITIONS));
-    TestNodes.awaitTrue(() -> topic().partitions().stream().allMatch(one -> one.isr().size() == 2));
+    Await.awaitTrue(() -> topic().partitions().stream().allMatch(one -> one.isr().size() == 2));
     var deletions = all(i -> new DeleteRecordsPartition(i, 1));
     succeed(
         new DeleteRecordsRequest(List.of(new DeleteRecordsTopic(TOPIC, deletions)), TIMEOUT_MS));
@@ -204,7 +205,7 @@ class WideRequestsTest {
     List<String> names = many(300, i -> LONG_NAME + i);
     var asked = many(names.size(), i -> MetadataRequestTopic.builder().name(names.get(i)).build());
     send(MetadataRequest.builder().topics(asked).allowAutoTopicCreation(true).build());
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> names.stream().allMatch(leader.image().topics().idsByName()::containsKey));
 
     succeed(
@@ -277,7 +278,7 @@ class WideRequestsTest {
     TestNodes.await(leader.stop());
     leader = TestNodes.start(configs.get(0));
     connection = connect();
-    TestNodes.eventually(() -> succeed(listOffsets(-1)));
+    Await.eventually(() -> succeed(listOffsets(-1)));
   }
 
   private static void searchByTime() {
@@ -286,7 +287,7 @@ class WideRequestsTest {
 
   private static void fetchFromDisk() {
     Set<Integer> unread = new HashSet<>(all(i -> i));
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           var wanted =
               all(
@@ -324,7 +325,7 @@ class WideRequestsTest {
             List.of(new AlterConfigsResource((byte) 32, "queue", settings)), false));
     Node coordinator = GroupCalls.awaitCoordinator(List.of(leader, follower), "queue");
     var join = new ShareGroupHeartbeatRequest("queue", "member", 0, null, List.of(TOPIC));
-    TestNodes.eventually(() -> assertThat(errorsOf(GroupCalls.send(coordinator, join))).isEmpty());
+    Await.eventually(() -> assertThat(errorsOf(GroupCalls.send(coordinator, join))).isEmpty());
 
     var wanted =
         List.of(
@@ -340,7 +341,7 @@ class WideRequestsTest {
             .topics(wanted);
     AtomicInteger epoch = new AtomicInteger();
     Set<Integer> unread = new HashSet<>(all(i -> i));
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           var response =
               (ShareFetchResponse)
@@ -363,14 +364,14 @@ class WideRequestsTest {
 
   private static void commitTransaction() {
     IntSupplier find = () -> GroupCalls.findCoordinators(leader, (byte) 1, "id").get(0).nodeId();
-    TestNodes.awaitTrue(() -> find.getAsInt() > 0);
+    Await.awaitTrue(() -> find.getAsInt() > 0);
     Node coordinator = find.getAsInt() == 1 ? leader : follower;
     var init =
         InitProducerIdRequest.builder()
             .transactionalId("id")
             .transactionTimeoutMs(TIMEOUT_MS)
             .build();
-    TestNodes.eventually(() -> assertThat(errorsOf(GroupCalls.send(coordinator, init))).isEmpty());
+    Await.eventually(() -> assertThat(errorsOf(GroupCalls.send(coordinator, init))).isEmpty());
     var producer = (InitProducerIdResponse) GroupCalls.send(coordinator, init);
     long id = producer.producerId();
     short epoch = producer.producerEpoch();
@@ -383,7 +384,7 @@ class WideRequestsTest {
         .isEmpty();
 
     List<Long> afterMarkers = all(i -> 7L);
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> Messages.valuesOf(send(listOffsets(-1)), "offset").equals(afterMarkers));
   }
 

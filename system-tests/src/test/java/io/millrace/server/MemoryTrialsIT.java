@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ApiKey;
@@ -177,7 +178,7 @@ class MemoryTrialsIT {
         stalled.send(i < 150 ? ListGroupsRequest.builder().build() : wait, 4);
       }
     }
-    TestNodes.awaitTrue(() -> log().contains("does not read"));
+    Await.awaitTrue(() -> log().contains("does not read"));
     survives("responses");
   }
 
@@ -198,7 +199,7 @@ class MemoryTrialsIT {
     start("1g");
     floodOffsets(25_000);
     start("128m");
-    TestNodes.awaitTrue(() -> log().contains("until memory is free"));
+    Await.awaitTrue(() -> log().contains("until memory is free"));
 
     int deleted = 0;
     while (deleted < 24_000) {
@@ -415,7 +416,7 @@ class MemoryTrialsIT {
   }
 
   private void await(RequestMessage request, int version) {
-    TestNodes.awaitTrue(
+    Await.awaitTrue(
         () -> {
           try {
             return errorOf(client.call(request, version)) == ErrorCode.NONE;

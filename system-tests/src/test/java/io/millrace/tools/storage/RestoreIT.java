@@ -19,7 +19,7 @@ import io.millrace.store.BucketAddress;
 import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectContent;
 import io.millrace.tools.CommandNode;
-import io.millrace.tools.system.Await;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

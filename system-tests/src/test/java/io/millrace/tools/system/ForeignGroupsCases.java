@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.Await;
 import io.millrace.protocol.network.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,7 +12,7 @@ import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
-import io.millrace.tools.system.Await;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

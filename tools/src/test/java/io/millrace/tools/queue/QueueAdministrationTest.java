@@ -9,7 +9,7 @@ import io.millrace.client.Queue;
 import io.millrace.client.QueueHandler;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.CommandNode;
-import io.millrace.tools.system.Await;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

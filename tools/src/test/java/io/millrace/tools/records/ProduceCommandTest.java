@@ -8,7 +8,7 @@ import io.millrace.client.TopicPartition;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.tools.system.Await;
+import io.millrace.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
