@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * damage, keeps its bytes, and can be repaired both by hand and from another replica.
  */
 @NullUnmarked
+@Tag("thorough")
 class DamagedFilesTest {
   private static final String TOPIC_ID = "orders-3/partition.metadata";
   private static final String CHECKPOINT = "offsets-checkpoint";

@@ -23,12 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process on real files, killed in the middle of its appends. */
 @Timeout(300)
+@Tag("thorough")
 final class KilledProcessTest {
 
   private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(3, 4), "killed", 0);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Segments of several megabytes, which have index pages and checkpoints. Neither kind of file may
  * change an answer, whether it is intact, damaged, or left from records that were truncated since.
  */
+@Tag("thorough")
 final class LargeSegmentPropertyTest {
   private static final long PRODUCER = 9;
 

@@ -1,11 +1,11 @@
 package io.millrace.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AwaitTest {
@@ -59,7 +59,7 @@ class AwaitTest {
         .hasCauseInstanceOf(AssertionError.class);
   }
 
-private static boolean fail() throws IOException {
+  private static boolean fail() throws IOException {
     throw new IOException("refused");
   }
 }

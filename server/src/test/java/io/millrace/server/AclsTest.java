@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALL;
 import static io.millrace.protocol.acl.AclOperation.ALTER;
 import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
@@ -52,6 +51,7 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.identity.AuditLines;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

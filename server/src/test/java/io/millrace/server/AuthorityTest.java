@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -76,6 +75,7 @@ import io.millrace.server.coordinator.StoredRecord;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateRecordCodec;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

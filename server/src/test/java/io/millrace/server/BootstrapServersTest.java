@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that know only the addresses of {@code controller.quorum.bootstrap.servers}. */
+@Tag("thorough")
 class BootstrapServersTest {
   @TempDir Path directory;
 

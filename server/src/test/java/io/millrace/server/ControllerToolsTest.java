@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALTER;
 import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE;
@@ -24,6 +23,7 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * DamagedFilesTest} and {@code DamagedVoterFilesTest} cover each cell without a node.
  */
 @NullUnmarked
+@Tag("thorough")
 class DamagedNodeFilesTest {
   private static final boolean ALL = Boolean.getBoolean("millrace.all-damage");
 
@@ -208,7 +209,6 @@ class DamagedNodeFilesTest {
   }
 
   @TestFactory
-  @Tag("thorough")
   Stream<DynamicTest> oneOfThreeReplicas_isRepaired() {
     return (ALL ? Stream.of(SavedNodes.STOPPED, SavedNodes.KILLED) : Stream.of(SavedNodes.STOPPED))
         .map(

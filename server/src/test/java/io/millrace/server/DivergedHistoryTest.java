@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.history.PositionFile;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +34,13 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node 1 is the only voter, and goes back to a copy. Node 2 is only a broker. */
 @NullUnmarked // an unexpected null fails the test
+@Tag("thorough")
 class DivergedHistoryTest {
   @TempDir Path directory;
   private final List<CompletableFuture<Node>> nodes = new ArrayList<>();

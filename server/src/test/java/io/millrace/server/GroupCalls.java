@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.Uuid;
@@ -24,6 +23,7 @@ import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.membership.GroupClient;
+import io.millrace.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

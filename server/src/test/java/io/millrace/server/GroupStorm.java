@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -15,6 +14,7 @@ import io.millrace.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.membership.GroupClient;
+import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

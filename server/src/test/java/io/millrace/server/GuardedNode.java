@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.ALL;
 
 import io.millrace.metadata.image.AclsImage;
@@ -22,6 +21,7 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.server.config.InitialUser;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.jwk.Curve;
@@ -17,6 +16,7 @@ import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.store.Bucket;
+import io.millrace.testing.Await;
 import io.millrace.testing.Outage;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static io.millrace.server.TestNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import io.millrace.server.config.IgnoredPlugin;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicAutoCreator;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
+import io.millrace.testing.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

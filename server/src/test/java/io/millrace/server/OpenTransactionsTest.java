@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.TopicPartitionId;
@@ -17,6 +16,7 @@ import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.OpenTransactions;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static io.millrace.protocol.acl.AclOperation.READ;
 import static io.millrace.server.GuardedNode.allow;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -28,6 +27,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.server.handler.QueueView;
+import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +47,7 @@ import io.millrace.server.storage.Restore;
 import io.millrace.server.storage.StorageRequests;
 import io.millrace.server.storage.StorageUpkeep;
 import io.millrace.store.DirectoryBucket;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.history.MarkFile;
+import io.millrace.testing.Await;
 import io.millrace.testing.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

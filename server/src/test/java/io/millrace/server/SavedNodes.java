@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import io.millrace.testing.FileTrees;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
@@ -8,6 +7,7 @@ import io.millrace.health.HealthReport;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.health.HealthMonitor;
+import io.millrace.testing.Await;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;

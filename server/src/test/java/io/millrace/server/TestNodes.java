@@ -2,13 +2,11 @@ package io.millrace.server;
 
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.embedded.EmbeddedCluster;
-import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Nodes in this process, on ports that were free a moment ago. */
 final class TestNodes {
@@ -41,5 +39,4 @@ final class TestNodes {
   static <T> T await(CompletableFuture<T> future) {
     return future.orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
   }
-
-  }
+}

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.TopicImage;
@@ -61,6 +60,7 @@ import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.Records;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +88,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Requests of each kind that name very many partitions, topics or users. {@code
  * -Dmillrace.partitions=10000} tries the largest topic.
  */
+@Tag("thorough")
 class WideRequestsTest {
   private static final int PARTITIONS = Integer.getInteger("millrace.partitions", 1_200);
   private static final int TIMEOUT_MS = 120_000;
@@ -125,7 +126,6 @@ class WideRequestsTest {
   }
 
   @Test
-  @Tag("thorough")
   void requestsForAllPartitionsOfATopic_succeed() {
     var onLeader = all(i -> new CreateTopicsRequest.CreatableReplicaAssignment(i, List.of(1)));
     succeed(
@@ -158,7 +158,6 @@ class WideRequestsTest {
 
   /** A repeated partition takes as many places in the append queue as different ones would. */
   @Test
-  @Tag("thorough")
   void pipelinedProducesOfSeveralClients_waitTheirTurn() {
     var onLeader = List.of(new CreateTopicsRequest.CreatableReplicaAssignment(0, List.of(1)));
     succeed(
@@ -384,8 +383,7 @@ class WideRequestsTest {
         .isEmpty();
 
     List<Long> afterMarkers = all(i -> 7L);
-    Await.awaitTrue(
-        () -> Messages.valuesOf(send(listOffsets(-1)), "offset").equals(afterMarkers));
+    Await.awaitTrue(() -> Messages.valuesOf(send(listOffsets(-1)), "offset").equals(afterMarkers));
   }
 
   private static CreateTopicsRequest.Builder createTopics(List<CreatableTopic> topics) {

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Moves a partition to another broker, with each fault at each stage of the move. A failure names
  * its seed.
  */
+@Tag("thorough")
 class MoveSimulationTest {
 
   /** Four seeds in a row try each stage with and without compaction and a power loss. */

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ApiKey;
@@ -20,6 +19,7 @@ import io.millrace.protocol.network.FreePorts;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.testing.Await;
 import io.millrace.tools.system.Distribution;
 import io.millrace.tools.system.QuickJvm;
 import java.io.IOException;

@@ -8,9 +8,11 @@ import io.millrace.health.HealthReport;
 import io.millrace.health.Subject;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("thorough")
 class AdvisedCommandsTest {
 
   @ParameterizedTest

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What dangerous commands do in a dry run, at a terminal and in a script. */
 @Timeout(180)
 @SuppressWarnings("NullAway.Init")
+@Tag("thorough")
 class QuestionsTest {
   @TempDir static Path directory;
   @AutoClose private static CommandNode node;

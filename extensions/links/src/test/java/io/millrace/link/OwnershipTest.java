@@ -30,11 +30,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a link copies, what it names instead, and what it leaves to this cluster. */
 @SuppressWarnings("NullAway.Init")
+@Tag("thorough")
 class OwnershipTest {
 
   @AutoClose private static Site source;

@@ -31,10 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sources that lose records, are replaced, or refuse the link. */
+@Tag("thorough")
 class SourceFaultsTest {
 
   @SuppressWarnings("NullAway.Init")

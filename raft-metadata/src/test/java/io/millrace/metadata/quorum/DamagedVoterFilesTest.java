@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * place and a remedy.
  */
 @NullUnmarked
+@Tag("thorough")
 class DamagedVoterFilesTest {
   /** Without it, most cells end with the check of the files, because elections take time. */
   private static final boolean ALL = Boolean.getBoolean("millrace.all-damage");

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process that is killed while it writes. */
+@Tag("thorough")
 class KilledVoterTest {
 
   private static final int ACKNOWLEDGED_BEFORE_KILL = 300;

@@ -3,6 +3,7 @@ package io.millrace.metadata.quorum;
 import io.millrace.testing.Seeds;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Real voters, with Ratis, disks and sockets, on a faulty network. The seed chooses the faults. It
  * cannot fix the order of the threads, so a failure may take several runs to show again.
  */
+@Tag("thorough")
 class QuorumFaultsTest {
   static Stream<Arguments> runs() {
     return Seeds.oneIn(8).stream()

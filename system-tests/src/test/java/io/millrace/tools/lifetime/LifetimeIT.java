@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs several lives at once, because they mostly wait. CONTRIBUTING.md has the options. */
 @Isolated
+@Tag("thorough")
 class LifetimeIT {
   private static final int AT_ONCE = Integer.getInteger("millrace.lives-at-once", 3);
   private static final int PORT_BLOCKS = 70;

@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
 import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.Main;

@@ -1,9 +1,9 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.system.ForeignClient.Place;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.testing.Await;
 import io.millrace.tools.system.GroupMember.Subscription;
 import java.io.IOException;
 import java.nio.ByteBuffer;

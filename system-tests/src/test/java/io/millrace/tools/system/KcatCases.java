@@ -1,10 +1,10 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.system.ClientsIT.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import io.millrace.protocol.network.FreePorts;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

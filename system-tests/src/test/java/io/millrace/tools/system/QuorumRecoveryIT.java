@@ -1,12 +1,12 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static io.millrace.tools.system.DisasterSite.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Tag("thorough")
 final class QuorumRecoveryIT {
   @TempDir private Path directory;
 
@@ -68,7 +69,6 @@ final class QuorumRecoveryIT {
   }
 
   @Test
-  @Tag("thorough")
   void formerVotersThatReturnTogether_getNoBroker_andGiveWayWithoutLosingRecords()
       throws Exception {
     try (DisasterSite site = new DisasterSite(directory)) {
@@ -104,7 +104,6 @@ final class QuorumRecoveryIT {
   }
 
   @Test
-  @Tag("thorough")
   void backup_replacesAllMetadata_alsoASecondTime() throws Exception {
     String backup = directory.resolve("metadata.backup").toString();
     try (DisasterSite site = new DisasterSite(directory)) {
@@ -166,7 +165,6 @@ final class QuorumRecoveryIT {
   }
 
   @Test
-  @Tag("thorough")
   void topicsDeletedOrUndeletedAfterTheBackup_keepAllTheirRecords() throws Exception {
     String backup = directory.resolve("metadata.backup").toString();
     try (DisasterSite site = new DisasterSite(directory)) {
@@ -215,7 +213,6 @@ final class QuorumRecoveryIT {
   }
 
   @Test
-  @Tag("thorough")
   void recreatedTopicAndItsGroupReturn_andALostPartitionWaitsForTheOperator() throws Exception {
     String backup = directory.resolve("metadata.backup").toString();
     try (DisasterSite site = new DisasterSite(directory)) {

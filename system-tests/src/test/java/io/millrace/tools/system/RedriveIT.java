@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.Queue;
 import io.millrace.client.QueueHandler;
 import io.millrace.client.RedriveResult;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A redrive that is interrupted by closing its client and by kill -9 of the broker. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class RedriveIT {
   private static final String JOBS = "jobs";
   private static final String DEAD = "dlq.jobs";

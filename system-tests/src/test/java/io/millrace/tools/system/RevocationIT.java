@@ -1,6 +1,5 @@
 package io.millrace.tools.system;
 
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
@@ -14,6 +13,7 @@ import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.protocol.tls.Transition;
 import io.millrace.server.Node;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.node.ConfigFile;

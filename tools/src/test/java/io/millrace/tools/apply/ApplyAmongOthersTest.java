@@ -10,9 +10,9 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
-import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Applies files beside a link, without a broker, and as a user who depends on ACLs. */
 @Timeout(240)
 @SuppressWarnings("NullAway.Init")
+@Tag("thorough")
 class ApplyAmongOthersTest {
   private static final Map<String, String> SECURED =
       Map.of(

@@ -55,6 +55,7 @@ import org.apache.kafka.clients.admin.AdminClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logins with GSSAPI against real nodes and a real KDC. */
 @Timeout(120)
+@Tag("thorough")
 class KerberosTest {
   private static final String NODE = "kafka/localhost";
   private static final Logger AUDIT = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
