@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,16 +86,20 @@ final class RestoreCheck implements NodeService {
           older,
           quorum.image().cluster().marksOf(nodeId),
           quorum.evidence().directories());
-      giveUpClaims(withCurrentMark(older));
+      giveUpClaims(
+          withCurrentMark(
+              directories, quorum.evidence(), older, quorum.image().cluster().marksOf(nodeId)));
     }
   }
 
   /** A directory without a mark may have gone back together with the older ones. */
-  private List<Path> withCurrentMark(List<Uuid> older) {
-    Map<Uuid, Long> stored = quorum.image().cluster().marksOf(nodeId);
+  static List<Path> withCurrentMark(
+      DataDirectories directories,
+      StartEvidence evidence,
+      List<Uuid> older,
+      Map<Uuid, Long> stored) {
     List<Path> current = new ArrayList<>();
-    quorum
-        .evidence()
+    evidence
         .directories()
         .forEach(
             (path, found) -> {
@@ -114,8 +119,9 @@ final class RestoreCheck implements NodeService {
   private void giveUpClaims(List<Path> upToDate) throws InterruptedException {
     while (true) {
       MetadataImage image = quorum.image();
-      var report =
-          ReportRestore.of(nodeId, directories.directoryId(), onlyIn(upToDate, image), image);
+      ReportRestore report =
+          report(
+              nodeId, directories, upToDate, (path, log) -> Files.exists(path.resolve(log)), image);
       if (!report.isNeeded(image)) {
         return;
       }
@@ -132,20 +138,27 @@ final class RestoreCheck implements NodeService {
     }
   }
 
-  /** The partitions that have a log in these directories and in no other, by topic id. */
-  private Map<Uuid, List<Integer>> onlyIn(List<Path> upToDate, MetadataImage image) {
+  /**
+   * The report spares the partitions that have a log in the current directories and in no other.
+   */
+  static ReportRestore report(
+      int nodeId,
+      DataDirectories directories,
+      List<Path> upToDate,
+      BiPredicate<Path, String> hasLog,
+      MetadataImage image) {
     Map<Uuid, List<Integer>> partitions = new HashMap<>();
     for (TopicsImage.Partition one : image.topics().partitionsOn(nodeId)) {
       var id = new TopicPartitionId(one.topic().id(), one.topic().name(), one.state().partition());
       List<Path> holders =
           directories.paths().stream()
-              .filter(path -> Files.exists(path.resolve(id.directoryName())))
+              .filter(path -> hasLog.test(path, id.directoryName()))
               .toList();
       if (!holders.isEmpty() && upToDate.containsAll(holders)) {
         partitions.computeIfAbsent(id.topicId(), topic -> new ArrayList<>()).add(id.partition());
       }
     }
-    return partitions;
+    return ReportRestore.of(nodeId, directories.directoryId(), partitions, image);
   }
 
   private boolean hasEnded(MetadataImage image) {

@@ -6,12 +6,15 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.ReportLogs;
+import io.millrace.metadata.request.ReportRestore;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.purge.PurgeRule;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 
 /** Gives the simulation the rules by which a broker starts and purges. One instance is one run. */
@@ -22,17 +25,29 @@ public final class StartRules {
   private final PurgeRule purges;
 
   /**
-   * @param home has the files that a node keeps beside its logs
+   * @param homes have the files that a node keeps beside its logs
    * @throws NodeStartException if the node refuses to start
    */
-  public StartRules(int nodeId, Path home, Clock clock, SplittableRandom random) {
-    this.directories = DataDirectories.open(List.of(home), nodeId, random);
+  public StartRules(int nodeId, List<Path> homes, Clock clock, SplittableRandom random) {
+    this.directories = DataDirectories.open(homes, nodeId, random);
     this.evidence = StartEvidence.read(nodeId, directories);
     this.purges = new PurgeRule(clock);
   }
 
   public Uuid directoryId() {
     return directories.directoryId();
+  }
+
+  public Uuid idOf(Path home) {
+    return directories.idOf(home);
+  }
+
+  public boolean lacksDirectory() {
+    return directories.anyMissing();
+  }
+
+  public void forgetMissingDirectories() {
+    directories.forgetMissing(Objects.requireNonNull(directories.clusterId()));
   }
 
   public boolean hasNewDirectory() {
@@ -51,6 +66,17 @@ public final class StartRules {
 
   public boolean isRestored(MetadataImage image, LongPredicate isFromBeforeRecovery) {
     return !evidence.judge(image, isFromBeforeRecovery).withOlderMark().isEmpty();
+  }
+
+  public ReportRestore restoreReport(
+      int nodeId,
+      BiPredicate<Path, String> hasLog,
+      MetadataImage image,
+      LongPredicate isFromBeforeRecovery) {
+    List<Uuid> older = evidence.judge(image, isFromBeforeRecovery).withOlderMark();
+    List<Path> current =
+        RestoreCheck.withCurrentMark(directories, evidence, older, image.cluster().marksOf(nodeId));
+    return RestoreCheck.report(nodeId, directories, current, hasLog, image);
   }
 
   public boolean metadataContinue(MetadataImage image, LongPredicate isFromBeforeRecovery) {

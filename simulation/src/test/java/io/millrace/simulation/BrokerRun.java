@@ -35,6 +35,7 @@ import io.millrace.simulation.Invariants.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,10 +74,10 @@ final class BrokerRun {
   private final SimulatedQuorumSide quorum;
   private final SimulatedNode node;
   private final List<Machine> machines;
-  private final Path home;
+  private final List<Path> homes;
   private final Consumer<MetadataImage> onRegistered;
   private final CheckedClock clock;
-  private final StartRules rules;
+  final StartRules rules;
   private final boolean hasNewDirectory;
   private final List<PositionFile.Content> stored;
 
@@ -100,19 +101,19 @@ final class BrokerRun {
       SimulatedCluster cluster,
       SimulatedNode node,
       List<Machine> machines,
-      Path home,
+      List<Path> homes,
       SplittableRandom random,
       Consumer<MetadataImage> onRegistered) {
     this.cluster = cluster;
     this.quorum = cluster.quorum();
     this.node = node;
     this.machines = machines;
-    this.home = home;
+    this.homes = homes;
     this.onRegistered = onRegistered;
     this.clock = new CheckedClock(node.machineClock());
-    this.rules = new StartRules(node.id, home, clock, random);
+    this.rules = new StartRules(node.id, homes, clock, random);
     this.hasNewDirectory = rules.hasNewDirectory();
-    this.stored = PositionFile.readAll(List.of(home));
+    this.stored = PositionFile.readAll(homes);
   }
 
   Clock clock() {
@@ -169,7 +170,9 @@ final class BrokerRun {
   void storePosition() {
     if (logsAreSorted || diverged) {
       try {
-        PositionFile.write(home, new PositionFile.Content(parts().life.seen, diverged));
+        for (Path home : homes) {
+          PositionFile.write(home, new PositionFile.Content(parts().life.seen, diverged));
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -226,7 +229,7 @@ final class BrokerRun {
             .report(
                 node.id,
                 rules.directoryId(),
-                logs.offlineDirectories().isEmpty(),
+                !rules.lacksDirectory() && logs.offlineDirectories().isEmpty(),
                 stored.stream().anyMatch(PositionFile.Content::diverged),
                 Pipeline.INTERNAL_TOPICS);
     askUntil(
@@ -256,7 +259,12 @@ final class BrokerRun {
   }
 
   private void giveUpClaims() {
-    var report = ReportRestore.of(node.id, rules.directoryId(), Map.of(), image());
+    ReportRestore report =
+        rules.restoreReport(
+            node.id,
+            (home, log) -> node.disks().get(homes.indexOf(home)).isDirectory(log),
+            image(),
+            this::isFromBeforeRecovery);
     if (!report.isNeeded(image())) {
       register();
       return;
@@ -273,7 +281,7 @@ final class BrokerRun {
             node.id,
             () -> image().cluster(),
             this::askForTime,
-            List.of(home),
+            homes,
             () -> TimeUnit.DAYS.toMillis(1),
             parts().loop);
     watch.recall();
@@ -285,14 +293,22 @@ final class BrokerRun {
         () -> registered && parts().metadata.standing() != BrokerStanding.FENCED,
         () -> {
           stage = Stage.SERVING;
-          node.registry().settled().thenRun(() -> logsAreSorted = true);
-          long last =
-              image().cluster().marksOf(node.id).values().stream()
-                  .reduce(MarkFile.read(home).orElse(0), Math::max);
+          node.registry().settled().thenRun(this::noteSortedLogs);
+          long last = image().cluster().marksOf(node.id).values().stream().reduce(0L, Math::max);
+          for (Path home : homes) {
+            last = Math.max(last, MarkFile.read(home).orElse(0));
+          }
           mark(new MarkWriter(last, this::report));
           watch.start();
           purge();
         });
+  }
+
+  private void noteSortedLogs() {
+    logsAreSorted = true;
+    if (rules.lacksDirectory() && parts().logs.hasAllLogs()) {
+      rules.forgetMissingDirectories();
+    }
   }
 
   private void noticeRegistration(MetadataImage image) {
@@ -319,7 +335,13 @@ final class BrokerRun {
   private void mark(MarkWriter writer) {
     parts().loop.schedule(() -> mark(writer), MARK_INTERVAL);
     long state = parts().logs.logs().stream().mapToLong(PartitionLog::logEndOffset).sum();
-    writer.mark(state, image().revision(), Map.of(rules.directoryId(), home));
+    Map<Uuid, Path> online = new HashMap<>();
+    for (Path home : homes) {
+      if (parts().logs.onlineDirectories().contains(home.getFileName().toString())) {
+        online.put(rules.idOf(home), home);
+      }
+    }
+    writer.mark(state, image().revision(), online);
   }
 
   /** The answer comes too late for the writer, which therefore marks again next time. */

@@ -48,6 +48,9 @@ final class ClusterLife {
   final TopicChanges changes;
   final Operator operator;
   final Optional<Application> application;
+  final Optional<SimulatedStore> objects;
+  final Optional<StoreOperator> storeOperator;
+  final DiskChanges disks;
 
   boolean hasSlowClock;
 
@@ -64,8 +67,9 @@ final class ClusterLife {
   /**
    * @param directory an empty directory for the homes of the machines
    * @param hasApplication whether the brokers run their coordinators for an {@link Application}
+   * @param hasStore whether some topics are tiered
    */
-  ClusterLife(SimulatedCluster cluster, Path directory, boolean hasApplication) {
+  ClusterLife(SimulatedCluster cluster, Path directory, boolean hasApplication, boolean hasStore) {
     this.cluster = cluster;
     this.time = cluster.time();
     this.quorum = cluster.quorum();
@@ -74,6 +78,10 @@ final class ClusterLife {
     for (int id = 1; id <= cluster.brokers(); id++) {
       machines.add(new Machine(cluster, id, machines, directory.resolve("node" + id)));
     }
+    this.objects = hasStore ? Optional.of(new SimulatedStore(time, random)) : Optional.empty();
+    objects.ifPresent(store -> machines.forEach(machine -> machine.node.use(store)));
+    this.storeOperator = objects.map(store -> new StoreOperator(this, store));
+    this.disks = new DiskChanges(this);
     this.writers = new Writers(cluster, model, this::isReserved);
     this.changes = new TopicChanges(this);
     this.operator = new Operator(this);
@@ -128,12 +136,14 @@ final class ClusterLife {
     machines.forEach(Machine::startIfDown);
     time.runUntil(
         "all brokers serve", () -> machines.stream().allMatch(Machine::isServing), 30 * SECOND);
+    storeOperator.ifPresent(StoreOperator::claim);
     for (int i = 0; i < 3; i++) {
       changes.create();
     }
     application.ifPresent(Application::prepare);
     writers.start();
     changes.start();
+    disks.start();
     smallFault();
   }
 
@@ -161,6 +171,8 @@ final class ClusterLife {
     quorum.foul = random.nextBoolean();
     writers.paused = false;
     changes.paused = false;
+    disks.paused = false;
+    objects.ifPresent(SimulatedStore::beginFaults);
     for (TopicImage topic : topics()) { // its logs that lost a recovery must outlive it
       if (model.displaced().values().stream().anyMatch(place -> place.topicId().equals(topic.id()))
           && random.nextBoolean()) {
@@ -190,6 +202,10 @@ final class ClusterLife {
     if (calm) {
       return;
     }
+    if (objects.isPresent() && random.nextInt(4) == 0) {
+      cluster.note("an outage of the store begins or ends");
+      objects.get().beginOrEndOutage();
+    }
     switch (random.nextInt(8)) {
       case 0, 1, 2, 3 -> crashForAWhile(anyMachine());
       case 4 -> machines.forEach(this::crashForAWhile);
@@ -206,7 +222,7 @@ final class ClusterLife {
     }
   }
 
-  private void crashForAWhile(Machine machine) {
+  void crashForAWhile(Machine machine) {
     if (!machine.held) {
       machine.crash();
       loop.schedule(
@@ -219,10 +235,11 @@ final class ClusterLife {
     }
   }
 
-  /** Ends the small faults and the changes of topics. Writes go on. */
+  /** Ends the small faults and the changes of topics and disks. Writes go on. */
   void calmDown() {
     calm = true;
     changes.paused = true;
+    disks.paused = true;
     quorum.foul = false;
   }
 
@@ -236,7 +253,11 @@ final class ClusterLife {
     }
     machines.forEach(Machine::release);
     application.ifPresent(Application::stopInput);
+    new Bystanders(this).check();
+    disks.freeAll();
+    objects.ifPresent(SimulatedStore::heal);
     operator.repairAndCheck();
+    storeOperator.ifPresent(StoreOperator::release);
     application.ifPresent(Application::repairAndCheck);
     cluster.note("checked " + model.acknowledged() + " acknowledged records");
   }

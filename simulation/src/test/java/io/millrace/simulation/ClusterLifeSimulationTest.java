@@ -31,6 +31,7 @@ class ClusterLifeSimulationTest {
         "clock ahead",
         "clock behind",
         "stale file",
+        "one of several disks replaced",
         "restore noticed",
         "running broker diverged",
         "starting broker diverged",
@@ -46,22 +47,35 @@ class ClusterLifeSimulationTest {
         "undelete replaces a topic",
         "unknown topic undeleted",
         "superseded log undeleted",
+        DiskChanges.FULL,
+        DiskChanges.MOVED,
+        Writers.REFUSED,
+        Operator.READ_FROM_STORE,
+        Bystanders.BESIDE_FULL_DISK,
+        Bystanders.BESIDE_STOPPED_PARTITION,
         Application.SURVIVED,
         Application.EXCUSED,
         Application.SUCCESSOR,
         Application.DELETED_IN_TRANSACTION);
   }
 
-  /** The share has no common factor with the number of disasters, so all pairs occur. */
+  /** The shares and the number of disasters have no common factor, so all combinations occur. */
   private static boolean hasApplication(long seed) {
     return Math.floorMod(seed, 5) == 4;
   }
 
-  private List<String> live(long seed, RareStates states) throws IOException {
+  private static boolean hasStore(long seed) {
+    return Math.floorMod(seed, 3) == 0;
+  }
+
+  List<String> live(long seed, RareStates states) throws IOException {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
     ClusterLife life =
         new ClusterLife(
-            cluster, Files.createTempDirectory(directory, "life"), hasApplication(seed));
+            cluster,
+            Files.createTempDirectory(directory, "life"),
+            hasApplication(seed),
+            hasStore(seed));
     Disasters.Kind[] kinds = Disasters.Kind.values();
     cluster.tell(states, () -> life.live(kinds[Math.floorMod(seed, kinds.length)]));
     return cluster.history();

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The faults that take a disk or the metadata back in time. Each tells the model what it excuses,
@@ -82,7 +83,7 @@ final class Disasters {
       case FILES_DAMAGED -> damageFiles(List.of(life.anyMachine()));
       case FILES_DAMAGED_EVERYWHERE -> damageFiles(life.machines);
       case DISK_RESTORED -> restoreDisks();
-      case DISK_REPLACED -> replaceDisk(life.anyMachine());
+      case DISK_REPLACED -> replaceSomeDisks(life.anyMachine());
       case QUORUM_LOST -> loseQuorum(Set.of(), Set.of());
       case QUORUM_AND_BROKERS_LOST ->
           loseQuorum(
@@ -111,23 +112,31 @@ final class Disasters {
         someMachines(1 + random.nextInt(2)).stream().map(life::machine).toList();
     List<Machine> stopped = random.nextInt(3) == 0 ? life.machines : restored;
     stopped.forEach(machine -> machine.hold(stopped.size() == 1 && random.nextBoolean()));
-    restored.forEach(machine -> restoreDisk(machine, anyCopyOf(machine)));
+    restored.forEach(machine -> restoreDisk(machine, withOlderDisks(machine)));
     comeBack(stopped);
+  }
+
+  /** All disks of the machine go back in time, or only one. */
+  private Machine.Copy withOlderDisks(Machine machine) {
+    Machine.Copy older = anyCopyOf(machine);
+    return random.nextBoolean()
+        ? older
+        : machine.copy().withDiskOf(older, random.nextInt(older.disks().size()));
   }
 
   /** The machine must be down. */
   void restoreDisk(Machine machine, Machine.Copy copy) {
     int id = machine.node.id;
     long generation = generationOf(life.store());
+    Map<Uuid, Long> marks = life.image().cluster().marksOf(id);
     boolean leavesEvidence =
-        life.image().cluster().marksOf(id).values().stream()
-            .anyMatch(mark -> mark > copy.mark() && mark >= generation);
+        copy.disks().stream().anyMatch(disk -> disk.isOlderThan(marks, generation));
     cluster.note(
-        "disk of "
+        "the disks of "
             + id
-            + " goes back to mark "
-            + copy.mark()
-            + (leavesEvidence ? "" : ", its last"));
+            + " go back to the marks "
+            + copy.disks().stream().map(Machine.DiskCopy::mark).toList()
+            + (leavesEvidence ? "" : ", their last"));
     Machine.Copy before = machine.copy();
     machine.expectHarm(
         image -> {
@@ -151,6 +160,36 @@ final class Disasters {
         });
     wipe(machine);
     comeBack(List.of(machine));
+  }
+
+  private void replaceSomeDisks(Machine machine) {
+    int id = machine.node.id;
+    int disks = machine.node.disks().size();
+    if (disks == 1 || random.nextInt(3) == 0) {
+      replaceDisk(machine);
+      return;
+    }
+    cluster.reach("one of several disks replaced");
+    machine.hold(false);
+    int disk = random.nextInt(disks);
+    Machine.DiskCopy gone = machine.copy().disks().get(disk);
+    machine.wipe(disk);
+    snapshots.forEach(snapshot -> snapshot.disks.remove(id));
+    machine.expectHarm(
+        image -> {
+          model.harmedLogsAside(id, gone::hasKey);
+          model.harmed(id, topic -> !hasAllLogs(machine.node, image.topics().topic(topic)));
+        });
+    comeBack(List.of(machine));
+  }
+
+  /** Whether a topic is in service, and the broker has opened a log for each of its replicas. */
+  private static boolean hasAllLogs(SimulatedNode node, @Nullable TopicImage topic) {
+    return topic != null
+        && topic.partitions().stream()
+            .filter(state -> state.replicas().contains(node.id))
+            .map(state -> new TopicPartitionId(topic.id(), topic.name(), state.partition()))
+            .allMatch(id -> node.logManager().log(id) != null);
   }
 
   /** Call before the broker's disk changes. */
@@ -362,6 +401,7 @@ final class Disasters {
 
   /** As {@code quorum recover}, on any machine and by its clock. */
   private void recover(KvView backup, boolean adopt, Set<Integer> late) {
+    life.disks.freeAll(); // RecoveryCheck ends the start of a broker with a full directory
     SimulatedNode node = life.unluckyMachine().node;
     for (int i = 0; i < SimulatedQuorumSide.VOTERS; i++) {
       cluster.quorum().useClock(SimulatedQuorumSide.FIRST_VOTER + i, node.machineClock());

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Damages files of a stopped machine, as docs/reference/files.md describes: a file is changed, cut
- * short, emptied, removed or replaced by an older version. Only the loss of a segment or of the
- * journal excuses any record.
+ * Damages files on one disk of a stopped machine, as docs/reference/files.md describes: a file is
+ * changed, cut short, emptied, removed or replaced by an older version. Only the loss of a segment
+ * or of the journal excuses any record.
  */
 final class FileDamage {
 
@@ -41,8 +41,10 @@ final class FileDamage {
   private final RecordModel model;
   private final SplittableRandom random;
   private final Machine machine;
-  private final Machine.Copy now;
-  private final Machine.Copy older;
+  private final Machine.Copy allDisks;
+  private final int disk;
+  private final Machine.DiskCopy now;
+  private final Machine.DiskCopy older;
   private final boolean wasClean;
   private final Set<Uuid> harmedTopics = new HashSet<>();
   private final Map<String, byte[]> idFiles = new TreeMap<>();
@@ -68,8 +70,10 @@ final class FileDamage {
     this.model = life.model;
     this.random = cluster.split();
     this.machine = machine;
-    this.now = machine.copy();
-    this.older = older;
+    this.allDisks = machine.copy();
+    this.disk = random.nextInt(allDisks.disks().size());
+    this.now = allDisks.disks().get(disk);
+    this.older = older.disks().get(disk);
     this.wasClean = wasClean;
   }
 
@@ -92,7 +96,7 @@ final class FileDamage {
     if (random.nextBoolean()) {
       damageOne(now.home(), older.home(), "");
     }
-    machine.restore(now);
+    machine.restore(allDisks);
   }
 
   /**
@@ -105,7 +109,7 @@ final class FileDamage {
     }
     machine.hold(true);
     Machine.Copy repaired = machine.copy();
-    Map<String, byte @Nullable []> files = repaired.logs().files();
+    Map<String, byte @Nullable []> files = repaired.disks().get(disk).logs().files();
     idFiles.forEach(
         (log, content) -> {
           String path = log + "/" + ID_FILE;
@@ -148,7 +152,7 @@ final class FileDamage {
   }
 
   private void remove(String log) {
-    cluster.note("damage on " + machine.node.id + ": " + log + " and the checkpoint are missing");
+    cluster.note("damage on " + diskName() + ": " + log + " and the checkpoint are missing");
     noteLossIn(log, topicOf(now.logs().files(), log));
     now.logs().files().keySet().removeIf(path -> (path + "/").startsWith(log + "/"));
   }
@@ -158,7 +162,7 @@ final class FileDamage {
     byte[] file = Objects.requireNonNull(now.logs().files().get(log + "/" + ID_FILE));
     Matcher id = TOPIC_ID.matcher(new String(file, StandardCharsets.UTF_8));
     if (id.find() && random.nextBoolean()) {
-      cluster.note("damage on " + machine.node.id + ": the topic id of " + log + " is changed");
+      cluster.note("damage on " + diskName() + ": the topic id of " + log + " is changed");
       noteIdOf(log, topicOf(now.logs().files(), log), file.clone());
       file[random.nextInt(id.start(1), id.end(1))] ^= 1;
     }
@@ -227,7 +231,7 @@ final class FileDamage {
         ofKind.get(random.nextBoolean() ? ofKind.size() - 1 : random.nextInt(ofKind.size()));
     // An older segment is a shorter one.
     String how = damage(files, path, path.endsWith(".log") ? null : stale.get(path));
-    cluster.note("damage on " + machine.node.id + ": " + path + " is " + how);
+    cluster.note("damage on " + diskName() + ": " + path + " is " + how);
     harmedJournal |= path.startsWith("journal");
     return path;
   }
@@ -254,6 +258,10 @@ final class FileDamage {
     }
     bytes[position] ^= 1;
     return "changed at " + position + " of " + bytes.length;
+  }
+
+  private String diskName() {
+    return machine.node.disks().get(disk).describe();
   }
 
   private static boolean isClosed(String log) {

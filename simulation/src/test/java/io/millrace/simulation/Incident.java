@@ -37,7 +37,7 @@ final class Incident {
   static void play(long seed, Path directory, Consumer<Incident> steps) throws IOException {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
     ClusterLife life =
-        new ClusterLife(cluster, Files.createTempDirectory(directory, "life"), false);
+        new ClusterLife(cluster, Files.createTempDirectory(directory, "life"), false, false);
     cluster.tell(
         new RareStates(),
         () -> {
@@ -145,7 +145,7 @@ final class Incident {
   /** Puts older logs back, beside the newest mark. */
   void restoreUnnoticed(int broker, Machine.Copy snapshot) {
     Machine.Copy now = snapshot(broker);
-    restore(broker, new Machine.Copy(snapshot.logs(), now.home(), now.mark()));
+    restore(broker, now.withLogsOf(snapshot));
   }
 
   void pass(int seconds) {

@@ -1,8 +1,11 @@
 package io.millrace.simulation;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
 import java.io.IOException;
@@ -10,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,21 +22,61 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's machine, whose disk can be copied, put back or replaced. The logs are on a simulated
- * disk. The few files that a node keeps beside them are in a real directory, its home.
+ * A broker's machine with one to three disks, which can be copied, put back or replaced. The logs
+ * are on simulated disks. The few files that a node keeps beside them are in a real directory for
+ * each disk, its home.
  */
 final class Machine implements SimulatedNode.Startup {
+  static final long RESERVE_BYTES = 64 << 10;
+
+  /** A disk this small gets a spare file, but no optional files such as checkpoints of segments. */
+  private static final long SMALL_DISK_BYTES = 20 * RESERVE_BYTES;
+
+  private static final long LARGE_DISK_BYTES = 1 << 30;
+
+  /** All files of a machine at one moment. */
+  record Copy(List<DiskCopy> disks) {
+    boolean hasKey(String key) {
+      return disks.stream().anyMatch(disk -> disk.hasKey(key));
+    }
+
+    boolean hasLog(Place place) {
+      return disks.stream().anyMatch(disk -> disk.hasLog(place));
+    }
+
+    /** This copy, with one disk from another copy. */
+    Copy withDiskOf(Copy other, int disk) {
+      List<DiskCopy> mixed = new ArrayList<>(disks);
+      mixed.set(disk, other.disks.get(disk));
+      return new Copy(mixed);
+    }
+
+    /** This copy, with the logs from another copy. */
+    Copy withLogsOf(Copy other) {
+      List<DiskCopy> mixed = new ArrayList<>();
+      for (DiskCopy disk : disks) {
+        mixed.add(new DiskCopy(other.disks.get(mixed.size()).logs, disk.home, disk.id, disk.mark));
+      }
+      return new Copy(mixed);
+    }
+  }
 
   /**
-   * All files of a machine at one moment.
+   * All files of a disk at one moment.
    *
    * @param home by name
    */
-  record Copy(Backup logs, Map<String, byte @Nullable []> home, long mark) {
+  record DiskCopy(Backup logs, Map<String, byte @Nullable []> home, Uuid id, long mark) {
+    /** Whether the metadata have a later mark, which is not from before a recovery. */
+    boolean isOlderThan(Map<Uuid, Long> marks, long generation) {
+      long stored = marks.getOrDefault(id, 0L);
+      return stored > mark && stored >= generation;
+    }
 
     /** Whether a segment or the journal has a record with this short key. */
     boolean hasKey(String key) {
@@ -54,7 +98,7 @@ final class Machine implements SimulatedNode.Startup {
   final SimulatedNode node;
   private final SimulatedCluster cluster;
   private final List<Machine> all;
-  private final Path home;
+  private final List<Path> homes = new ArrayList<>();
   private final SplittableRandom random;
   private @Nullable BrokerRun run;
 
@@ -67,18 +111,30 @@ final class Machine implements SimulatedNode.Startup {
   /** Whether a disaster decides when this machine stops and starts. */
   boolean held;
 
-  Machine(SimulatedCluster cluster, int id, List<Machine> all, Path home) {
+  Machine(SimulatedCluster cluster, int id, List<Machine> all, Path directory) {
     this.node = cluster.node(id);
     this.cluster = cluster;
     this.all = all;
-    this.home = home;
+
     this.random = cluster.split();
     node.startWith(this);
+    for (int more = random.nextInt(3); more > 0; more--) {
+      node.addDisk();
+    }
+    for (SimulatedStorage disk : node.disks()) {
+      disk.limitBytes(random.nextBoolean() ? SMALL_DISK_BYTES : LARGE_DISK_BYTES);
+      homes.add(directory.resolve(disk.describe()));
+    }
+  }
+
+  @Override
+  public boolean lacksDirectory() {
+    return run().rules.lacksDirectory();
   }
 
   @Override
   public Clock prepare() {
-    run = new BrokerRun(cluster, node, all, home, random, this::registered);
+    run = new BrokerRun(cluster, node, all, homes, random, this::registered);
     return run.clock();
   }
 
@@ -102,10 +158,21 @@ final class Machine implements SimulatedNode.Startup {
     return run().hadLogAtEnd(place) || copy().hasLog(place);
   }
 
+  /** A broker that has no space to open any directory exits, and the operator frees its disks. */
   void startIfDown() {
     if (!node.isRunning()) {
       cluster.note("start of " + node.id);
-      node.start();
+      try {
+        node.start();
+      } catch (LogStorageException e) {
+        if (!node.disks().stream().allMatch(SimulatedStorage::isFilled)) {
+          throw e;
+        }
+        cluster.reach("a start fails for lack of space");
+        node.disks().forEach(SimulatedStorage::kill);
+        node.disks().forEach(SimulatedStorage::free);
+        node.start();
+      }
     }
   }
 
@@ -164,22 +231,38 @@ final class Machine implements SimulatedNode.Startup {
     if (node.isRunning()) {
       run().storePosition();
     }
+    return new Copy(IntStream.range(0, homes.size()).mapToObj(this::copy).toList());
+  }
+
+  private DiskCopy copy(int disk) {
+    Path home = homes.get(disk);
     Map<String, byte @Nullable []> files = new TreeMap<>();
     try {
-      for (Path file : filesAtHome()) {
+      for (Path file : filesAt(home)) {
         files.put(file.getFileName().toString(), Files.readAllBytes(file));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Copy(node.backUp(""), files, MarkFile.read(home).orElse(Long.MAX_VALUE));
+    return new DiskCopy(
+        new Backup(node.disks().get(disk), ""),
+        files,
+        run().rules.idOf(home),
+        MarkFile.read(home).orElse(Long.MAX_VALUE));
   }
 
   /** Replaces all files. The broker must not run. */
   void restore(Copy copy) {
+    node.disks().forEach(SimulatedStorage::free);
+    for (int disk = 0; disk < homes.size(); disk++) {
+      restore(copy.disks.get(disk), homes.get(disk));
+    }
+  }
+
+  private static void restore(DiskCopy copy, Path home) {
     copy.logs.restore();
     try {
-      for (Path file : filesAtHome()) {
+      for (Path file : filesAt(home)) {
         Files.delete(file);
       }
       for (var file : copy.home.entrySet()) {
@@ -190,16 +273,21 @@ final class Machine implements SimulatedNode.Startup {
     }
   }
 
-  /** Gives the machine an empty disk. The broker must not run. */
+  /** Gives the machine empty disks. The broker must not run. */
   void wipe() {
-    cluster.note("new disk in " + node.id);
-    Copy empty = copy();
-    empty.logs.files().clear();
-    empty.home.clear();
-    restore(empty);
+    IntStream.range(0, homes.size()).forEach(this::wipe);
   }
 
-  private List<Path> filesAtHome() throws IOException {
+  void wipe(int disk) {
+    cluster.note(node.disks().get(disk).describe() + " is replaced");
+    node.disks().get(disk).free();
+    DiskCopy empty = copy(disk);
+    empty.logs.files().clear();
+    empty.home.clear();
+    restore(empty, homes.get(disk));
+  }
+
+  private static List<Path> filesAt(Path home) throws IOException {
     try (Stream<Path> files = Files.list(home)) {
       return files.toList();
     }

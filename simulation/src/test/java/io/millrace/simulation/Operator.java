@@ -17,6 +17,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.replication.ReplicatedPartition;
+import io.millrace.replication.tier.TieredReads;
 import io.millrace.server.health.DivergenceFindings;
 import io.millrace.server.health.LogFindings;
 import io.millrace.server.health.MetadataHealth;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * replica against the model. Meanwhile, whenever the health rules say "healthy", writes must work.
  */
 final class Operator {
+  static final String READ_FROM_STORE = "records are read from the store";
 
   private static final long SECOND = 1_000_000_000L;
   private static final long STEP = SECOND / 4;
@@ -76,7 +78,8 @@ final class Operator {
     while (true) {
       cluster.time().runFor(STEP);
       HealthReport health = health();
-      if (health.status() != HealthReport.Status.HEALTHY) {
+      List<String> storeProblems = life.storeOperator.map(StoreOperator::repair).orElse(List.of());
+      if (health.status() != HealthReport.Status.HEALTHY || !storeProblems.isEmpty()) {
         lastFinding = now();
         written = new HashSet<>(); // earlier writes say nothing about the next "healthy"
       } else if (!writeEverywhere(written, reserved)) {
@@ -99,6 +102,7 @@ final class Operator {
             "clusterRecovers",
             "findings "
                 + causes
+                + storeProblems
                 + ", purged logs "
                 + purgedLogs()
                 + ", unreadable "
@@ -124,6 +128,9 @@ final class Operator {
     for (Machine machine : life.machines) {
       SimulatedNode node = machine.node;
       new LogFindings(node.id, node.logManager(), node.metadata()::image).replicas(findings::add);
+      for (String directory : node.logManager().offlineDirectories()) {
+        findings.add(Check.DISK_OFFLINE.found(Subject.ofNode(node.id), directory + " is offline"));
+      }
       if (machine.run().hasDiverged()) {
         findings.add(DivergenceFindings.of(node.id, node.life().seen.last()));
       } else if (!machine.isServing()) { // its port is closed
@@ -181,20 +188,21 @@ final class Operator {
 
   /** What a replica has whose log is both the newest and the longest; nothing if there is none. */
   private Content bestCopy(TopicImage topic, PartitionImage state) {
-    List<PartitionLog> logs =
+    List<ReplicatedPartition> replicas =
         state.replicas().stream()
             .filter(id -> life.image().cluster().serves(id, topic.id(), state.partition()))
             .map(id -> cluster.replica(id, topic.id(), state.partition()))
             .filter(Objects::nonNull)
-            .map(ReplicatedPartition::log)
             .toList();
-    for (PartitionLog log : logs) {
-      if (logs.stream()
+    for (ReplicatedPartition replica : replicas) {
+      PartitionLog log = replica.log();
+      if (replicas.stream()
+          .map(ReplicatedPartition::log)
           .allMatch(
               other ->
                   other.logEndOffset() <= log.logEndOffset()
                       && lastEpoch(other) <= lastEpoch(log))) {
-        return Objects.requireNonNullElse(read(log), Content.NONE);
+        return Objects.requireNonNullElse(read(replica), Content.NONE);
       }
     }
     return Content.NONE;
@@ -282,7 +290,7 @@ final class Operator {
           replica == null
                   || (!mayBeBusy && replica.log().highWatermark() != leader.log().logEndOffset())
               ? null
-              : read(replica.log());
+              : read(replica);
       if (content == null) {
         return null;
       }
@@ -291,11 +299,13 @@ final class Operator {
     return replicas;
   }
 
-  private static @Nullable Content read(PartitionLog log) {
+  /** Reads both tiers. Null if the replica is damaged, or a download has not finished. */
+  private @Nullable Content read(ReplicatedPartition replica) {
+    PartitionLog log = replica.log();
     Content content = new Content(new TreeMap<>(), new TreeSet<>(), log.lastStableOffset());
-    for (long next = log.logStartOffset(); next < log.highWatermark(); ) {
+    for (long next = replica.records().startOffset(); next < log.highWatermark(); ) {
       boolean isStable = next < log.lastStableOffset();
-      if (!(log.readAtRandom(next, 1 << 20, isStable) instanceof LogRead.Data data)
+      if (!(read(replica.records(), next, isStable) instanceof LogRead.Data data)
           || data.nextOffset() == next) {
         return null;
       }
@@ -317,6 +327,15 @@ final class Operator {
       next = data.nextOffset();
     }
     return log.isOffline() || log.damage() != null ? null : content;
+  }
+
+  private LogRead read(TieredReads records, long offset, boolean committed) {
+    if (!records.isRemote(offset)) {
+      return records.readAtRandom(offset, 1 << 20, committed);
+    }
+    cluster.rareStates().reach(READ_FROM_STORE);
+    records.load(offset, 1 << 12);
+    return records.read(offset, 1 << 12, Long.MAX_VALUE, true, committed);
   }
 
   private long now() {

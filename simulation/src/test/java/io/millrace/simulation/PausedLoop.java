@@ -53,6 +53,10 @@ final class PausedLoop implements EventLoop {
   }
 
   private void run(Runnable task) {
+    if (due.isEmpty() && !pause.isOn()) {
+      task.run();
+      return;
+    }
     due.add(task);
     drain();
   }

@@ -501,6 +501,16 @@ final class RecordModel {
     }
   }
 
+  /** Whether no fault or purge gives the cluster a reason to stop this partition. */
+  boolean isUnharmed(Place place) {
+    Partition partition = partition(place);
+    return !partition.isInDoubt
+        && !hasLostEveryCopy(place)
+        && !askedToPurge.contains(place.topicId())
+        && partition.entries.values().stream()
+            .anyMatch(entry -> isOwed(entry) && !entry.mayBeDisplaced);
+  }
+
   /** Whether faults have left no replica that must be whole. */
   boolean hasLostEveryCopy(Place place) {
     Partition partition = partition(place);
@@ -523,11 +533,7 @@ final class RecordModel {
           "bestCopyWins",
           place + " waits for the operator, although one of " + partition.electable + " is intact");
     }
-    if (!partition.isInDoubt
-        && !hasLostEveryCopy(place)
-        && !askedToPurge.contains(place.topicId())
-        && partition.entries.values().stream()
-            .anyMatch(entry -> isOwed(entry) && !entry.mayBeDisplaced)) {
+    if (isUnharmed(place)) {
       throw violated("onlyHarmedPartitionsAreLost", place + " is marked as lost");
     }
   }

@@ -31,12 +31,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Simulates brokers, controllers, clients and faults, all driven by one seed. */
 final class SimulatedCluster implements AutoCloseable {
 
   static final String TOPIC = "orders";
   static final int MIN_IN_SYNC = 2;
+  private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
   private static final Life ADMINISTRATOR = new Life(0, 1);
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
@@ -584,7 +587,9 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   void note(String event) {
-    history.add(time.monotonicNanos() / MILLI + " ms " + event);
+    String line = time.monotonicNanos() / MILLI + " ms " + event;
+    history.add(line);
+    LOG.info("{}", line); // places the log lines of the product in virtual time
   }
 
   // ---- what others look up

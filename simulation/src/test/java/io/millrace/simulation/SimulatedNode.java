@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerConfig;
+import io.millrace.log.DirectoryStatus;
 import io.millrace.log.JournalConfig;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
@@ -11,12 +12,14 @@ import io.millrace.log.LogManagerConfig;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerExpiration;
 import io.millrace.log.SetAsideLog;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
+import io.millrace.replication.DiskRelief;
 import io.millrace.replication.FetcherSource;
 import io.millrace.replication.LogEndReporter;
 import io.millrace.replication.PartitionRegistry;
@@ -43,7 +46,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A broker: its disk, which survives restarts, and the components of its current run. */
+/** A broker: its disks, which survive restarts, and the components of its current run. */
 final class SimulatedNode {
 
   static final ReplicationConfig REPLICATION =
@@ -78,7 +81,11 @@ final class SimulatedNode {
   private final SimulatedQuorumSide quorum;
   private final Invariants invariants;
   private final SplittableRandom random;
+  private final List<SimulatedStorage> disks = new ArrayList<>();
+
+  /** The first disk. Only a {@link Machine} has more. */
   private final SimulatedStorage disk;
+
   private final BiConsumer<Integer, IsrProposal> proposals;
   private final Clock machineClock = new NodeClock();
   private Clock clock = machineClock;
@@ -115,6 +122,9 @@ final class SimulatedNode {
     /** Runs before the logs are opened, and returns the clock for this run. */
     Clock prepare();
 
+    /** Whether the broker had a directory that is not there now. */
+    boolean lacksDirectory();
+
     /** Follows the metadata and registers the broker. Returns what runs when the process ends. */
     Runnable join();
   }
@@ -143,6 +153,22 @@ final class SimulatedNode {
     this.proposals = proposals;
     this.random = random.split();
     this.disk = new SimulatedStorage("disk-" + id);
+    disks.add(disk);
+  }
+
+  /** Adds a disk with a log directory. Call before the first start. */
+  void addDisk() {
+    disks.add(new SimulatedStorage("disk-" + id + (char) ('a' + disks.size())));
+  }
+
+  List<SimulatedStorage> disks() {
+    return disks;
+  }
+
+  /** Whether the running broker has the open log of a replica on this disk. */
+  boolean hasLogOn(SimulatedStorage storage, TopicPartitionId id) {
+    DirectoryStatus status = running == null ? null : running.logs.directory(storage.describe());
+    return status != null && status.logs().stream().anyMatch(log -> log.id().equals(id));
   }
 
   /** Call before the first start. */
@@ -252,6 +278,9 @@ final class SimulatedNode {
 
   /** The disk works again; what the broker took out of service may need a restart. */
   void repairDisk() {
+    if (!hasFailingDisk) {
+      return;
+    }
     hasFailingDisk = false;
     disk.failWrites(false);
     disk.failForces(false);
@@ -288,12 +317,6 @@ final class SimulatedNode {
             flushNanos > 0
                 ? flushNanos
                 : random.nextLong(100_000, slowDisk && random.nextInt(10) == 0 ? SLOW : 2_000_000);
-    EventLoop append = loop(life, "append", this::timeInAppendQueue);
-    // For background work, the journal and other files, so that these finish in any order.
-    List<EventLoop> flush =
-        Stream.of("flush", "flush-journal", "flush-files", "flush-more-files")
-            .map(name -> loop(life, name, flushTime))
-            .toList();
     EventLoop clean = loop(life, "clean", flushTime);
     Holder<SimulatedMetadata> metadata = new Holder<>();
     TopicSettings settings = new TopicSettings(id, () -> metadata.get().image(), topicDefaults);
@@ -301,18 +324,22 @@ final class SimulatedNode {
     // Without a tail, readers of a compacted topic always get the cleaned files. With one, a
     // cleaning must also replace what is in memory.
     long tailBytes = logConfig.compaction().enabled() && random.nextBoolean() ? 0 : 1 << 20;
+    LogManagerConfig config =
+        new LogManagerConfig(
+                logConfig,
+                tailBytes,
+                ProducerExpiration.DEFAULT,
+                store == null && startup == null ? 60_000L : 300L,
+                700L,
+                CLEANER)
+            // Small, so that it fills. Every other node flushes it on the append loop.
+            .with(new JournalConfig(64 << 10, flushNanos > 0 ? 0 : id % 2));
     LogManager logs =
         DirectoryLogManager.open(
-            new LogManagerConfig(
-                    logConfig,
-                    tailBytes,
-                    ProducerExpiration.DEFAULT,
-                    store == null && startup == null ? 60_000L : 300L,
-                    700L,
-                    CLEANER)
-                // Small, so that it fills. Every other node flushes it on the append loop.
-                .with(new JournalConfig(64 << 10, flushNanos > 0 ? 0 : id % 2)),
-            List.of(new LogDirectory(disk, append, flush, List.of(clean))),
+            startup == null ? config : config.withReserve(() -> Machine.RESERVE_BYTES),
+            disks.stream().map(one -> directoryOn(one, life, flushTime, clean)).toList(),
+            Map.of(),
+            startup != null && startup.lacksDirectory(),
             clock);
     ReplicaContext context =
         new ReplicaContext(
@@ -329,7 +356,8 @@ final class SimulatedNode {
             });
     if (store != null) {
       context =
-          context.withTier(store.contextOf(life, quorum, loop(life, "tier", flushTime), clock));
+          context.withTier(
+              store.contextOf(life, quorum, loop(life, "tier", flushTime), clock, context.image()));
     }
     EventLoop fetch = loop(life, "fetch", () -> 0);
     PartitionRegistry registry =
@@ -360,11 +388,25 @@ final class SimulatedNode {
     }
     new StorageKeeper(context, logs, registry, metadata.value, loop(life, "storage", () -> 0))
         .start();
+    if (store != null) {
+      new DiskRelief(logs, registry, loop(life, "relief", () -> 0)).start();
+    }
     running = new Running(life, logs, metadata.value, registry);
     if (startup != null) {
       serviceEnds.add(startup.join());
     }
     services.forEach(service -> serviceEnds.add(service.start(this)));
+  }
+
+  private LogDirectory directoryOn(
+      SimulatedStorage storage, Life life, LongSupplier flushTime, EventLoop clean) {
+    EventLoop append = loop(life, "append", this::timeInAppendQueue);
+    // For background work, the journal and other files, so that these finish in any order.
+    List<EventLoop> flush =
+        Stream.of("flush", "flush-journal", "flush-files", "flush-more-files")
+            .map(name -> loop(life, name, flushTime))
+            .toList();
+    return new LogDirectory(storage, append, flush, List.of(clean));
   }
 
   /** On a busy append loop, others see what is half done between two tasks. */
@@ -405,10 +447,10 @@ final class SimulatedNode {
     serviceEnds.forEach(Runnable::run);
     serviceEnds.clear();
     if (powerLoss) {
-      disk.crash(random);
+      disks.forEach(one -> one.crash(random));
       hasLostPower = true;
     } else {
-      disk.kill();
+      disks.forEach(SimulatedStorage::kill);
     }
     ended.logs.abandon();
     network.crash(id);

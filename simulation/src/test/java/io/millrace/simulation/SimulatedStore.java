@@ -2,6 +2,8 @@ package io.millrace.simulation;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.CommitRemoteLog;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
@@ -9,11 +11,13 @@ import io.millrace.replication.tier.Manifest;
 import io.millrace.replication.tier.RemoteObjects;
 import io.millrace.replication.tier.TierContext;
 import io.millrace.store.ChunkCache;
+import io.millrace.store.InstantBucket;
 import io.millrace.store.MemoryStore;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.RemoteStorage;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /** The cluster's object store. Its calls are slow, fail, arrive late and are repeated. */
 final class SimulatedStore {
@@ -31,19 +35,23 @@ final class SimulatedStore {
   private final MemoryStore objects;
   private final EventLoop loop;
   private final SplittableRandom random;
-  private boolean faulty = true;
+  private boolean faulty;
+  private boolean hasOutage;
   private boolean down;
 
   SimulatedStore(SimulatedScheduler time, SplittableRandom seed) {
     objects = new MemoryStore(time);
     loop = time.loop("store");
     random = seed.split();
-    objects.scheduleWith(task -> loop.schedule(task, random.nextLong(8_000_000)));
+    beginFaults();
     objects.faults((operation, key) -> nextFault());
     changeAvailability();
   }
 
   private Fault nextFault() {
+    if (hasOutage) {
+      return Fault.FAIL;
+    }
     if (faulty && (down || random.nextInt(12) == 0)) {
       return Fault.values()[1 + random.nextInt(Fault.values().length - 1)];
     }
@@ -56,7 +64,12 @@ final class SimulatedStore {
     loop.schedule(this::changeAvailability, random.nextLong(800_000_000));
   }
 
-  TierContext contextOf(Life life, SimulatedQuorumSide quorum, EventLoop workers, Clock clock) {
+  TierContext contextOf(
+      Life life,
+      SimulatedQuorumSide quorum,
+      EventLoop workers,
+      Clock clock,
+      Supplier<MetadataImage> image) {
     return new TierContext(
         new RemoteStorage(objects, new ChunkCache(objects, clock, 64_000, 1_000)),
         new TierContext.Settings(100, 1_000, 64_000),
@@ -73,12 +86,34 @@ final class SimulatedStore {
                     }),
         () -> workers,
         workers,
-        random.split());
+        random.split(),
+        () -> StorageHold.of(image.get()));
+  }
+
+  void beginFaults() {
+    faulty = true;
+    objects.scheduleWith(task -> loop.schedule(task, random.nextLong(8_000_000)));
+  }
+
+  /** During an outage, every call fails. */
+  void beginOrEndOutage() {
+    hasOutage = !hasOutage;
+  }
+
+  /** Usable only after {@link #heal}. */
+  InstantBucket bucket() {
+    return new InstantBucket(objects);
+  }
+
+  boolean hasObjectsOf(Uuid topicId) {
+    String prefix = "topics/" + topicId + "/";
+    return objects.keys().stream().anyMatch(key -> key.startsWith(prefix));
   }
 
   /** From now on, calls succeed at once, so that the final checks can wait for them. */
   void heal() {
     faulty = false;
+    hasOutage = false;
     objects.scheduleWith(Runnable::run);
   }
 

@@ -104,6 +104,12 @@ final class TopicChanges {
       configs.put("delete.retention.ms", "200");
     } else {
       configs.put("retention.ms", Long.toString(LONG_MS));
+      if (life.objects.isPresent() && !name.equals(SchemaTopic.NAME) && random.nextInt(4) > 0) {
+        cluster.note("the next topic is tiered");
+        configs.put("remote.storage.enable", "true");
+        // With -2, only a lack of space removes the local copies.
+        configs.put("local.retention.bytes", random.nextInt(4) == 0 ? "-2" : "0");
+      }
     }
     var topic =
         new CreateTopics.NewTopic(

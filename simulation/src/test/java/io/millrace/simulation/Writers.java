@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Each batch is sent once, with {@code acks=all}.
  */
 final class Writers {
+  static final String REFUSED = "a write is refused to keep the reserve";
 
   private static final long MILLI = 1_000_000L;
   private static final int TIMEOUT_MS = 1_000;
@@ -67,13 +68,16 @@ final class Writers {
 
   void start() {
     loop.schedule(this::start, random.nextLong(MILLI, 30 * MILLI));
+    if (paused) {
+      return;
+    }
     List<ReplicatedPartition> leaders =
         cluster.node(1 + random.nextInt(cluster.brokers())).partitions().stream()
             .filter(
                 replica -> replica.role().isLeader() && !isReserved.test(replica.id().topicId()))
             .sorted(Comparator.comparing(replica -> replica.id().directoryName()))
             .toList();
-    if (!paused && !leaders.isEmpty()) {
+    if (!leaders.isEmpty()) {
       writeSomething(leaders.get(random.nextInt(leaders.size())));
     }
   }
@@ -142,6 +146,8 @@ final class Writers {
         result -> {
           if (result.error() == ErrorCode.NONE) {
             loop.execute(() -> next.accept(result));
+          } else if (String.valueOf(result.reason()).contains("reserve")) {
+            cluster.rareStates().reach(REFUSED);
           }
         });
   }

@@ -39,9 +39,13 @@ public final class KeptTopics {
     return survey.topics(image.topics());
   }
 
-  /** The request that undeletes the topic; null while a broker has not closed its logs. */
+  /**
+   * The request that undeletes the topic; null while a broker has not closed its logs, or has an
+   * offline disk.
+   */
   public @Nullable AdoptTopic adoption(String name, @Nullable GracePeriod replace) {
     return survey.stillOpen(topicId).isEmpty()
+            && answers.values().stream().allMatch(DescribeKeptLogsResponse::allDisksOnline)
         ? new AdoptTopic(topicId, name, survey.ends(), survey.isSuperseded(), replace)
         : null;
   }
