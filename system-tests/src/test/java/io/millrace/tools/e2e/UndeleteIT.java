@@ -4,6 +4,7 @@ import static io.millrace.tools.e2e.CommandCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,17 @@ class UndeleteIT {
         .run("storage restore --dry-run")
         .out()
         .matches("(?s).*" + topic + " +0 +0 +" + records + " .*");
+  }
+
+  /** A sweep gives up if the clock jumps in the middle of it, so the jumps must be rare. */
+  private static void skipTimeUntil(CommandCluster cluster, String what, BooleanSupplier isDone) {
+    Await.sparingly(
+        what,
+        Duration.ofSeconds(90),
+        () -> {
+          cluster.time.skip(Duration.ofMinutes(2));
+          return isDone.getAsBoolean();
+        });
   }
 
   /** Unlike a walk of the tree, this does not fail if a file is deleted meanwhile. */
@@ -137,12 +150,7 @@ class UndeleteIT {
         Predicate<String> isStored =
             topic -> hasFile(directory.toFile(), Objects.requireNonNull(ids.get(topic)));
         cluster.ok("topics purge witness");
-        await(
-            "a sweep has run",
-            () -> {
-              cluster.time.skip(Duration.ofMinutes(1));
-              return !isStored.test("witness");
-            });
+        skipTimeUntil(cluster, "a sweep has run", () -> !isStored.test("witness"));
 
         assertThat(admin.undeleteTopic("orders").join()).isEmpty();
         cluster.produce("orders", "c");
@@ -150,12 +158,7 @@ class UndeleteIT {
 
         cluster.ok("topics delete orders");
         cluster.time.skip(Duration.ofHours(10));
-        await(
-            "it is erased",
-            () -> {
-              cluster.time.skip(Duration.ofMinutes(1));
-              return !isStored.test("orders");
-            });
+        skipTimeUntil(cluster, "it is erased", () -> !isStored.test("orders"));
         assertThat(cluster.run("topics undelete orders").err())
             .contains("no deleted topic 'orders'");
       }
