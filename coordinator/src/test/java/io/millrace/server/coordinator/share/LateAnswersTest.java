@@ -43,6 +43,18 @@ class LateAnswersTest extends QueueFixture {
     assertThat(restart().drain()).isEmpty();
   }
 
+  /** A view asks a second time before it reports that an accept has failed. */
+  @Test
+  void lateAcceptRightAfterTheConsumerHasClosed_isConfirmed() {
+    ann.disconnect();
+    ann.epoch = ShareCall.OPEN;
+    ann.acknowledge(ACCEPT, 0, 0);
+
+    assertThat(world.await(ann.broker.shares.acceptLate(QueueWorld.KEY, "ann", 0, 0)))
+        .isEqualTo(ErrorCode.NONE);
+    assertThat(restart().drain()).isEmpty();
+  }
+
   @Test
   void lateRenewal_locksTheRecordAgain_andAReturnCostsNoAttempt() {
     assertThat(ann.acknowledge(RENEW, 0, 0)).isEqualTo(ErrorCode.NONE);

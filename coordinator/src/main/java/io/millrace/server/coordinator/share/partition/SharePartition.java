@@ -45,8 +45,8 @@ public final class SharePartition {
   private final RecentVerdicts verdicts = new RecentVerdicts();
   private final BufferedRecords buffered = new BufferedRecords();
 
-  /** Taken records that an earlier holder has accepted too late. They get no further attempt. */
-  private final OffsetSet acceptedLate = new OffsetSet();
+  /** The earlier holders that have accepted taken records. These get no further attempt. */
+  private final NavigableMap<Long, String> acceptedLate = new TreeMap<>();
 
   /** Reserved, locked, or waiting for a commit. The lock limit counts these. */
   private final OffsetSet taken = new OffsetSet();
@@ -318,7 +318,7 @@ public final class SharePartition {
       }
       case RELEASE -> {
         metrics.add(ShareMetric.RECORDS_RELEASED, lock.size());
-        acceptedLate.remove(lock.from(), lock.to());
+        acceptedLate.subMap(lock.from(), lock.to()).clear();
         fail(lock);
       }
       case RETURN -> giveBack(lock);
@@ -352,7 +352,7 @@ public final class SharePartition {
     int count = lock.deliveryCount();
     Attempts attempts = new Attempts(count, rules.retryAtMillis(count, wallMillis), Fate.DELIVER);
     for (long offset = lock.from(); offset < lock.to(); offset++) {
-      if (acceptedLate.contains(offset)) {
+      if (acceptedLate.containsKey(offset)) {
         apply(Acknowledgement.Type.ACCEPT, lock.part(offset, offset + 1));
       } else if (rules.isLast(count)) {
         archive(offset, count, Fate.EXHAUSTED);
@@ -383,9 +383,9 @@ public final class SharePartition {
   }
 
   private void putBack(long offset, int priority) {
-    if (acceptedLate.contains(offset)) {
-      metrics.add(ShareMetric.RECORDS_ACCEPTED, 1);
-      settle(offset, offset + 1);
+    String member = acceptedLate.get(offset);
+    if (member != null) {
+      apply(Acknowledgement.Type.ACCEPT, new Lock(offset, offset + 1, member, 1, 0, nowMillis));
       return;
     }
     taken.remove(offset);
@@ -402,7 +402,7 @@ public final class SharePartition {
   }
 
   private void forget(long from, long to) {
-    acceptedLate.remove(from, to);
+    acceptedLate.subMap(from, to).clear();
     taken.remove(from, to);
     backlog.remove(from, to);
   }
@@ -442,7 +442,7 @@ public final class SharePartition {
       Lock one = lock.part(offset, offset + 1);
       // A record that hangs its applications looks the same, and must not reach all of them.
       boolean maySpare =
-          !acceptedLate.contains(offset)
+          !acceptedLate.containsKey(offset)
               && buffered.overdueCopies(offset) < rules.group().deliveryCountLimit();
       if (maySpare && buffered.markOverdue(one)) {
         giveBack(one);
@@ -500,7 +500,7 @@ public final class SharePartition {
     if (lock == null ? taken.contains(offset) : !lock.member().equals(member)) {
       // Otherwise two members whose work outlasts a lock would take the record from each other
       // forever.
-      acceptedLate.add(offset);
+      acceptedLate.put(offset, member);
     }
     return acknowledge(
         member, List.of(new Acknowledgement(offset, offset + 1, Acknowledgement.Type.ACCEPT)));
