@@ -54,6 +54,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   private final Purpose purpose;
   private final CopyProgress progress;
   private final BiConsumer<FollowerPartition, Purpose> onPurpose;
+  private final Runnable giveUpLog;
   private volatile RoleSnapshot snapshot;
 
   private PartitionImage state;
@@ -100,6 +101,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    * @param nodeId this broker
    * @param onPurpose called when it must be fetched for another purpose; {@link #withPurpose} then
    *     takes its place
+   * @param giveUpLog ends this role, and has the whole log set aside
    */
   FollowerPartition(
       PartitionLog log,
@@ -110,7 +112,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       long logEnd,
       Clock clock,
       CopyProgress progress,
-      BiConsumer<FollowerPartition, Purpose> onPurpose) {
+      BiConsumer<FollowerPartition, Purpose> onPurpose,
+      Runnable giveUpLog) {
     this.log = log;
     this.tier = tier;
     this.waiters = waiters;
@@ -123,6 +126,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.progress = progress;
     progress.setSlowest(purposeIfBehind(state, nodeId));
     this.onPurpose = onPurpose;
+    this.giveUpLog = giveUpLog;
     this.appendedEnd = logEnd;
     this.snapshot = snapshotOf(state);
     this.state = state;
@@ -141,6 +145,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.purpose = purpose;
     this.progress = before.progress;
     this.onPurpose = before.onPurpose;
+    this.giveUpLog = before.giveUpLog;
     this.appendedEnd = before.appendedEnd;
     this.leadersHighWatermark = before.leadersHighWatermark;
     this.leadersLogStart = before.leadersLogStart;
@@ -528,6 +533,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         asked.granted().handle(TaskFailures.reportingBugs((done, cause) -> cause)).join();
     if (failure != null) {
       refuse("cannot set aside the records from offset " + offset + " on: " + failure.getMessage());
+      if (!isCandidate()) { // a candidate soon falls out of sync
+        giveUpLog.run();
+      }
     }
     return failure == null;
   }

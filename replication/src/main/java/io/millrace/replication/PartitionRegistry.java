@@ -198,6 +198,7 @@ public final class PartitionRegistry implements ImageListener {
         loop.tryExecute(
             () -> {
               if (!closed && started) {
+                states.all(Open.class).forEach(this::replaceLogIfGivenUp);
                 repairs.advance(applied);
                 retryUnopened();
                 eraseMovedLogs();
@@ -539,11 +540,35 @@ public final class PartitionRegistry implements ImageListener {
       states.set(new Closing(id));
       // Setting a log aside may block, so it must not run on the append loop.
       endWrites(id, stop(now, "topic deleted"))
-          .thenRunAsync(() -> finishClosing(id), loop)
+          .thenRunAsync(() -> finishClosing(id, () -> unusedLogs.settleDeleted(id), false), loop)
           .exceptionally(TaskFailures::reportIfBug);
     } else if (!(now instanceof Moved)) {
       states.remove(id); // requests must not find a stopped replica
       states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context)));
+    }
+  }
+
+  private void replaceLogIfGivenUp(Open replica) {
+    TopicPartitionId id = replica.id();
+    PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
+    if (state != null
+        && !replica.isOffline()
+        && replica.partition().needsNewLogIn(state.leaderEpoch())) {
+      states.set(new Closing(id));
+      endWrites(id, stop(replica, "its log is being set aside"))
+          .thenRunAsync(() -> finishClosing(id, () -> setAside(id), true), loop)
+          .exceptionally(TaskFailures::reportIfBug);
+    }
+  }
+
+  /** After a failure the old log stays offline, so no empty log can take its place. */
+  private void setAside(TopicPartitionId id) {
+    try {
+      if (!closed) {
+        logs.setAside(id);
+      }
+    } catch (LogStorageException e) {
+      LOG.error("cannot set a log aside partition={}", id, e);
     }
   }
 
@@ -565,15 +590,15 @@ public final class PartitionRegistry implements ImageListener {
       return stopped;
     }
     return stopped.thenRunAsync(
-        () -> log.takeOutOfService("its topic was deleted"),
+        () -> log.takeOutOfService("it is being set aside"),
         task -> log.appendLoop().schedule(task, 0)); // is never rejected
   }
 
-  /** Frees the name of a deleted topic's log, and opens the replicas that have waited for that. */
-  private void finishClosing(TopicPartitionId id) {
+  /** Frees the name of a closed log, and opens the replicas that have waited for that. */
+  private void finishClosing(TopicPartitionId id, Runnable freeName, boolean startsEmpty) {
     states.remove(id);
-    isolated(() -> unusedLogs.settleDeleted(id));
-    applyIfAssigned(id, false); // the topic may have been undeleted
+    isolated(freeName);
+    applyIfAssigned(id, startsEmpty); // a deleted topic may have been undeleted
     TopicImage successor = applied.topics().topic(id.topic());
     if (successor != null
         && states.get(successor.id(), id.partition()) instanceof AwaitingName waiting) {

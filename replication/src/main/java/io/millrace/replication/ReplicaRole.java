@@ -10,7 +10,6 @@ import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.tier.PartitionTier;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +61,9 @@ final class ReplicaRole {
    */
   private @Nullable PartitionImage waitingToLead;
 
+  /** The leader epoch in which this replica takes no role, because it needs a new log; or -1. */
+  private volatile int givenUpEpoch = -1;
+
   private int partitionEpoch = -1;
   private boolean stopped;
 
@@ -93,6 +95,10 @@ final class ReplicaRole {
   /** Takes over from a stopped replica with the same records. Call before the first state. */
   void continueFrom(ReplicaRole stoppedRole) {
     lastWithLeader = stoppedRole.lastWithLeader;
+  }
+
+  boolean needsNewLogIn(int leaderEpoch) {
+    return givenUpEpoch == leaderEpoch;
   }
 
   int lastLedEpoch() {
@@ -199,6 +205,9 @@ final class ReplicaRole {
   }
 
   private void enter(PartitionImage state) {
+    if (needsNewLogIn(state.leaderEpoch())) {
+      return;
+    }
     if (state.leader() == context.nodeId()
         && log.latestEpoch() > state.leaderEpoch()
         && log.damage() == null) {
@@ -224,15 +233,33 @@ final class ReplicaRole {
 
   private void leadAfterUploaded(PartitionImage state) {
     tier.prepareLeadership()
-        .thenCompose(restart -> permitRestart(state).thenApply(granted -> restart))
-        .whenCompleteAsync(
+        .whenComplete(
             (restart, failure) -> {
               if (!isServing() || !state.equals(waitingToLead)) {
                 return;
               }
               if (failure != null) {
-                LOG.warn("cannot lead yet, partition={} reason={}", log.id(), failure.getMessage());
                 log.appendLoop().schedule(() -> leadAfterUploaded(state), STORE_RETRY_NANOS);
+              } else if (differsFromUploaded()) {
+                setAsideAndLead(state, restart);
+              } else {
+                restart.run();
+                onRole.accept(become(role, state));
+              }
+            })
+        .exceptionally(TaskFailures::reportIfBug);
+  }
+
+  private void setAsideAndLead(PartitionImage state, Runnable restart) {
+    PartitionRole waiting = role;
+    ErasureGate.permitTruncation(log, 0, state, () -> waiting.equals(role))
+        .whenCompleteAsync(
+            (granted, failure) -> {
+              if (!isServing() || !state.equals(waitingToLead)) {
+                return;
+              }
+              if (failure != null) {
+                giveUpLog(state.leaderEpoch());
                 return;
               }
               restart.run();
@@ -242,12 +269,16 @@ final class ReplicaRole {
         .exceptionally(TaskFailures::reportIfBug);
   }
 
-  /** A log that reaches the end of the uploaded records is emptied only if it differs from them. */
-  private CompletableFuture<Void> permitRestart(PartitionImage state) {
-    PartitionRole waiting = role;
-    return tier.continuesUploaded() || log.logEndOffset() < tier.remote().nextOffset()
-        ? CompletableFuture.completedFuture(null)
-        : ErasureGate.permitTruncation(log, 0, state, () -> waiting.equals(role));
+  /** Whether the log has other records than the store at the end of the uploads. */
+  private boolean differsFromUploaded() {
+    return !tier.continuesUploaded() && log.logEndOffset() >= tier.remote().nextOffset();
+  }
+
+  /** The registry then sets the whole log aside, which needs no space, and opens an empty log. */
+  private void giveUpLog(int leaderEpoch) {
+    end(RoleSnapshot.Role.NONE, "its whole log is going to be set aside");
+    onRole.accept(null);
+    givenUpEpoch = leaderEpoch;
   }
 
   /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
@@ -306,7 +337,8 @@ final class ReplicaRole {
                       Math.min(
                           context.config().replicaFetchMaxBytes(), MovePace.MAX_BYTES_PER_FETCH),
                       () -> context.followerThrottle().appliesTo(log.id(), context.nodeId())),
-                  this::followAgain);
+                  this::followAgain,
+                  () -> giveUpLog(state.leaderEpoch()));
     } else {
       next =
           new IdlePartition(

@@ -108,8 +108,8 @@ sealed interface ReplicaState {
       implements ReplicaState {}
 
   /**
-   * The topic was deleted, but the last role may still write. Files are addressed by their paths,
-   * so no other log may take the directory name yet.
+   * The topic was deleted or the log was given up, but the last role may still write. Files are
+   * addressed by their paths, so no other log may take the directory name yet.
    */
   record Closing(TopicPartitionId id) implements ReplicaState {}
 }

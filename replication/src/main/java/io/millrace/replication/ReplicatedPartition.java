@@ -634,6 +634,13 @@ public final class ReplicatedPartition {
             });
   }
 
+  /**
+   * Whether the log must be set aside, because this leader epoch cannot continue it. Any thread.
+   */
+  boolean needsNewLogIn(int leaderEpoch) {
+    return role.needsNewLogIn(leaderEpoch);
+  }
+
   /** Takes the log out of service, so that it can be rebuilt. */
   void takeOutOfService(String reason) {
     loop.execute(

@@ -379,11 +379,12 @@ class FollowerPartitionTest {
 
     node.disk.limitBytes(node.disk.usedBytes() + 50);
     takeAfterSettingAside(target, diverging);
-    assertThat(refusals).last().asString().contains("free some space");
+    assertThat(refusals).last().asString().contains("bytes must be free");
+    assertThat(node.partition.needsNewLogIn(4)).isTrue();
     assertThat(node.log.logEndOffset()).isEqualTo(1);
 
     node.disk.limitBytes(Long.MAX_VALUE);
-    takeAfterSettingAside(target, diverging);
+    takeAfterSettingAside(follow(3, 5, 2, 3), diverging);
     assertThat(node.log.logEndOffset()).isZero();
     assertThat(node.disk.list("")).filteredOn(name -> name.startsWith("stray.")).hasSize(1);
   }
@@ -598,7 +599,8 @@ class FollowerPartitionTest {
             0,
             node.clock,
             new CopyProgress(1 << 20, () -> false),
-            (role, purpose) -> {});
+            (role, purpose) -> {},
+            () -> {});
 
     assertThatThrownBy(() -> follower.start(listener)).isInstanceOf(OutOfMemoryError.class);
     assertThat(refusals).hasSize(1);

@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.SetAsideLog;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.testing.Seeds;
@@ -179,6 +180,33 @@ class BestCopySimulationTest {
               new AlterPartitionReassignments(List.of(move), true),
               () -> incident.state().leader() == 2);
           assertThat(incident.state().leaderEpoch()).isEqualTo(1);
+        });
+  }
+
+  @Test
+  void replicaWithoutRoomForACopy_setsItsWholeLogAside_andRejoins() throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 2, 1);
+          incident.write(2);
+          incident.stop(1);
+          incident.life.model.historiesPartAt(incident.life.model.ends());
+          incident.write(200);
+          incident.stop(2);
+          incident.start(1);
+          incident.electUncleanly();
+          incident.life.model.historiesAreMerged();
+
+          SimulatedNode node = incident.life.machine(2).node;
+          incident.life.cluster.network().cut(1, 2);
+          incident.start(2);
+          incident.pass(1);
+          node.disks().forEach(disk -> disk.fillUpTo(Machine.RESERVE_BYTES + 20_000));
+          incident.life.cluster.network().healAll();
+
+          incident.await("broker 2 is in sync", () -> incident.state().isr().contains(2));
+          assertThat(node.setAsideLogs()).extracting(SetAsideLog::records).containsExactly(202L);
+          node.disks().forEach(disk -> disk.free());
         });
   }
 

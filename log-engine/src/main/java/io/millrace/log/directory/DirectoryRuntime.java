@@ -235,6 +235,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
             offset,
             () -> isOnline() && !stopped && isWanted.getAsBoolean(),
             storage,
+            space,
             disk,
             catalog.setAsideLogs(),
             clock)

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.DiskSpace;
 import io.millrace.log.LogRead;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
@@ -35,6 +36,7 @@ final class TailCopy {
   private final SegmentedLog log;
   private final BooleanSupplier isWanted;
   private final LogStorage storage;
+  private final DiskSpace space;
   private final FlushLoopWork disk;
   private final SetAsideLogs setAside;
   private final long end;
@@ -53,12 +55,14 @@ final class TailCopy {
       long from,
       BooleanSupplier isWanted,
       LogStorage storage,
+      DiskSpace space,
       FlushLoopWork disk,
       SetAsideLogs setAside,
       Clock clock) {
     this.log = log;
     this.isWanted = isWanted;
     this.storage = storage;
+    this.space = space;
     this.disk = disk;
     this.setAside = setAside;
     this.next = Math.max(from, log.lostStartEnd());
@@ -116,12 +120,12 @@ final class TailCopy {
     }
   }
 
-  /** The rest of the copy may take half of the free space, so that it never fills the disk. */
+  /** The rest of the copy may take half of the space above the reserve. */
   private void requireRoom(long from) throws IOException {
     long estimate =
         (long)
             ((double) log.sizeInBytes() * (end - from) / Math.max(1, end - log.logStartOffset()));
-    long usable = storage.usableBytes();
+    long usable = Math.max(0, storage.usableBytes() - space.reserveBytes());
     if (usable / 2 < estimate) {
       throw new IOException(
           "about "
@@ -130,7 +134,7 @@ final class TailCopy {
               + storage.describe()
               + ", but only "
               + usable
-              + " are; free some space");
+              + " are, besides the reserve");
     }
   }
 

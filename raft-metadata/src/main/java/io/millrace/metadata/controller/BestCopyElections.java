@@ -123,7 +123,7 @@ final class BestCopyElections {
     }
     PartitionImage waiting = withoutLeader(before, after);
     if (!mayReport(after.leader())) {
-      return before.loss().accepted()
+      return waiting.lost()
           ? put(next.topicId(), LeaderElector.electChosen(waiting, after.leader()))
           : change;
     }
@@ -204,8 +204,9 @@ final class BestCopyElections {
       PartitionImage state,
       Map<Election, Long> stillWaiting) {
     IntPredicate serving = Partitions.serving(image, topic, state);
-    boolean mayLoseRecords = state.loss().accepted() || image.allowsUncleanElection(topic.name());
-    int proposed = LeaderElector.elect(state, serving, mayLoseRecords).leader();
+    int proposed =
+        LeaderElector.elect(state, serving, Partitions.mayLoseRecords(image, topic, state))
+            .leader();
     if (proposed == PartitionImage.NO_LEADER) {
       return state;
     }

@@ -71,7 +71,7 @@ public final class Elections {
                   state,
                   id,
                   others(image, topic, state, id),
-                  image.allowsUncleanElection(topic.name()),
+                  Partitions.mayLoseRecords(image, topic, state),
                   readiness.successors(image, topic, state));
           // A dead leader commits nothing, so every copy stays complete. A live one gives up the
           // eligible replicas.
@@ -106,7 +106,7 @@ public final class Elections {
                     state,
                     state.leader(),
                     Partitions.serving(image, topic, state),
-                    image.allowsUncleanElection(topic.name()),
+                    Partitions.mayLoseRecords(image, topic, state),
                     Readiness.UNKNOWN.successors(image, topic, state))
                 : LeaderElector.elect(state, Partitions.serving(image, topic, state), false));
   }
@@ -251,7 +251,7 @@ public final class Elections {
         (topic, state) -> {
           IntPredicate serving = Partitions.serving(image, topic, state, active);
           return Reassignments.finish(
-              LeaderElector.elect(state, serving, image.allowsUncleanElection(topic.name())),
+              LeaderElector.elect(state, serving, Partitions.mayLoseRecords(image, topic, state)),
               serving);
         });
   }
@@ -265,7 +265,7 @@ public final class Elections {
             LeaderElector.elect(
                 state,
                 Partitions.serving(image, topic, state),
-                image.allowsUncleanElection(topic.name())));
+                Partitions.mayLoseRecords(image, topic, state)));
   }
 
   /**

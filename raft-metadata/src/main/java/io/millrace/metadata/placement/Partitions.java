@@ -120,10 +120,17 @@ public final class Partitions {
             && image.cluster().serves(id, topic.id(), state.partition());
   }
 
+  /** Whether the topic's config or an operator's decision allows an unclean election. */
+  @Internal
+  public static boolean mayLoseRecords(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
+    return state.loss().accepted() || image.allowsUncleanElection(topic.name());
+  }
+
   /** Whether a partition is lost, and nobody has accepted the loss. */
   @Internal
   public static boolean waitsForOperator(
       MetadataImage image, TopicImage topic, PartitionImage state) {
-    return state.lost() && !state.loss().accepted() && !image.allowsUncleanElection(topic.name());
+    return state.lost() && !mayLoseRecords(image, topic, state);
   }
 }

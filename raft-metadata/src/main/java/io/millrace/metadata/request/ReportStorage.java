@@ -41,7 +41,7 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
               if (wasOffline == isOffline) {
                 return state;
               }
-              boolean unclean = image.allowsUncleanElection(topic.name());
+              boolean unclean = Partitions.mayLoseRecords(image, topic, state);
               IntPredicate others =
                   Partitions.serving(
                       image, topic, state, id -> id != brokerId && image.cluster().isActive(id));

@@ -6,11 +6,14 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.ElectLeaders;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.ReportRestore;
 import io.millrace.metadata.simulation.SimulatedQuorum;
 import io.millrace.protocol.Uuid;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +62,19 @@ class BestCopyElectionsTest {
     assertThat(state().hasLeader()).isFalse();
     cluster.time.runFor(SESSION / 2);
     assertThat(state().leader()).isEqualTo(1);
+  }
+
+  @Test
+  void forcedElectionOfAnEarlierRelease_isRecordedAsUnclean() {
+    failTogether();
+    cluster.await(ReportRestore.of(1, new Uuid(7, 1), Map.of(), cluster.image()));
+    cluster.startBroker(1);
+    cluster.awaitActive(1);
+
+    cluster.await(new ElectLeaders(true, null));
+    cluster.time.runFor(SESSION);
+
+    assertThat(state().loss().uncleanEpoch()).isEqualTo(state().leaderEpoch());
   }
 
   private void failTogether() {

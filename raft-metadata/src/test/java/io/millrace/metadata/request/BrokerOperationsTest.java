@@ -6,6 +6,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -125,6 +126,16 @@ class BrokerOperationsTest {
         .extracting(PartitionImage::lost)
         .containsExactly(true, false);
     assertThat(report.isNeeded(after)).isFalse();
+  }
+
+  @Test
+  void acceptedLoss_letsAnyReplicaLeadThatReturns() {
+    PartitionImage held = partition(allFenced(), 0).asLost(List.of(1)).withLoss(Loss.NONE.accept());
+    MetadataImage waiting =
+        Images.apply(
+            allFenced(), List.of(MetadataChange.put(new PartitionRecord(topic(image).id(), held))));
+
+    assertThat(partition(started(waiting, registration(3, 99, 7)), 0).leader()).isEqualTo(3);
   }
 
   @Test
