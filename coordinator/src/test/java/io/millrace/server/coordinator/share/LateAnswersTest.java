@@ -77,6 +77,17 @@ class LateAnswersTest extends QueueFixture {
   }
 
   @Test
+  void releaseAfterARefusedAccept_finishesTheRecord() {
+    bob.fetch(1);
+    ann.acknowledge(ACCEPT, 0, 0);
+
+    assertThat(bob.acknowledge(RELEASE, 0, 0)).isEqualTo(ErrorCode.NONE);
+
+    assertThat(deadLetters()).isEmpty();
+    assertThat(restart().drain()).isEmpty();
+  }
+
+  @Test
   void recordThatAlwaysFailsLate_becomesADeadLetter() {
     bob.fetch(1);
     ann.acknowledge(RELEASE, 0, 0);

@@ -318,7 +318,6 @@ public final class SharePartition {
       }
       case RELEASE -> {
         metrics.add(ShareMetric.RECORDS_RELEASED, lock.size());
-        acceptedLate.subMap(lock.from(), lock.to()).clear();
         fail(lock);
       }
       case RETURN -> giveBack(lock);
