@@ -76,6 +76,30 @@ class QueueSwitchTest {
     assertThat(describe(west, "mail").deadLetters()).isOne();
   }
 
+  @Test
+  void failoverThatKeepsASettledMessage_keepsItsLetter_althoughTheSourceHasRedrivenIt() {
+    useAndFollow("bills");
+    awaitDeadLetters(west, "bills", 1);
+    west.awaitEnd("dlq.bills", 3);
+    // An abandoned promotion leaves the same messages settled.
+    for (String value : List.of("done", "redriven", "dead")) {
+      assertThat(receive(west, "bills", Outcome.ACCEPT)).isEqualTo(value);
+    }
+    redrive(east, "bills");
+    receive(east, "bills", Outcome.ACCEPT);
+    // The count of two later letters shows that a round has followed the redrive.
+    east.send("bills", "later", "last");
+    receive(east, "bills", Outcome.REJECT);
+    receive(east, "bills", Outcome.REJECT);
+    awaitDeadLetters(west, "bills", 2);
+
+    await(
+        west.admin.failOverLink(
+            "bills", List.of(), PromoteOptions.Conflicts.TARGET, LinkProgress.NONE));
+
+    assertThat(redrive(west, "bills")).isEqualTo(new RedriveResult(1, 0));
+  }
+
   /** Leaves a finished message, a redriven and finished one, and one that has failed twice. */
   private static void useAndFollow(String queue) {
     east.create(queue, "share.headers.enable=true");

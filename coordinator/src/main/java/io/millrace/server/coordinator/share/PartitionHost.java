@@ -413,7 +413,9 @@ final class PartitionHost {
       LedgerCopy.replaceRecords(journal(), original);
       runAfterCommit();
     }
-    LedgerCopy.replaceCursors(journal(), cursors);
+    LedgerCopy.replaceCursors(
+        journal(),
+        original == null ? LedgerCopy.safeCursors(journal().ledger(), cursors) : cursors);
     return afterCommit(true);
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.share.state;
 
 import io.millrace.api.Internal;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.RecordBytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,30 @@ public final class LedgerCopy {
     cursors.remove(DeadLetterSource.UNREAD);
     cursors.put(DeadLetterSource.WAITING, ledger.deadLetters());
     return cursors;
+  }
+
+  /**
+   * The cursors that a mirror may take without the source's records. An abandoned promotion or a
+   * trial leaves settled records above the start offset. The source may have redriven one of these,
+   * so its letter must keep waiting here.
+   */
+  public static Map<DeadLetterSource, Long> safeCursors(
+      Ledger mirror, Map<DeadLetterSource, Long> wanted) {
+    if (mirror.endOfOpen(mirror.start()) >= mirror.end()) {
+      return wanted;
+    }
+    Map<DeadLetterSource, Long> present = mirror.redriven();
+    Map<DeadLetterSource, Long> safe = new HashMap<>(wanted);
+    wanted.forEach(
+        (source, next) -> {
+          boolean hasLetters = source.partition() >= 0 && !source.topicId().equals(Uuid.ZERO);
+          long nextHere = present.getOrDefault(source, 0L);
+          if (hasLetters && next > nextHere) {
+            safe.put(source, nextHere);
+            safe.merge(DeadLetterSource.WAITING, mirror.deadLetters(), Math::max);
+          }
+        });
+    return safe;
   }
 
   public static void replaceCursors(Journal journal, Map<DeadLetterSource, Long> wanted) {
