@@ -17,6 +17,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OpenTransactionTest {
   @Test
+  void standbyWithAcls_namesOnlyTheProducer(@TempDir Path directory) {
+    var acls = Map.of("authorizer.class.name", "standard", "super.users", "User:ANONYMOUS");
+    try (Site east = new Site(directory.resolve("east"), 1, Map.of());
+        Site west = new Site(directory.resolve("west"), 1, acls)) {
+      east.create("shop-orders");
+      east.send("shop-orders", "a");
+      var producer =
+          east.producer(Map.of("transactional.id", "nightly", "transaction.timeout.ms", "900000"));
+      try {
+        await(producer.beginTransaction().send(ProducerRecord.of("shop-orders", "open")));
+        east.commit("shop", Site.first("shop-orders"), new OffsetAndMetadata(1));
+
+        west.follow(east.link("shop"));
+
+        eventually(
+            () ->
+                assertThat(await(west.admin.describeLink("shop")).warnings())
+                    .anyMatch(text -> text.contains("the transaction of producer "))
+                    .noneMatch(text -> text.contains("nightly")));
+      } finally {
+        producer.close(Duration.ZERO);
+      }
+    }
+  }
+
+  @Test
   void transactionThatHoldsBackTheGroups_isNamed_andAbortedByTheReversal(@TempDir Path directory) {
     try (Site east = new Site(directory.resolve("east"), 1, Map.of());
         Site west = new Site(directory.resolve("west"), 1, Map.of())) {

@@ -72,8 +72,12 @@ final class OpenTransactions {
             .admin()
             .describeProducers(starts.stream().map(Start::partition).toList());
     Map<Long, String> ids = new HashMap<>();
-    orNone(round.source().admin().listTransactions().thenApply(TransactionListings::transactions))
-        .forEach(one -> ids.put(one.producerId(), one.transactionalId()));
+    // Everyone who may describe the topic sees the note, even without a right to the transactional
+    // id.
+    if (!round.local().config().acls().enabled()) {
+      orNone(round.source().admin().listTransactions().thenApply(TransactionListings::transactions))
+          .forEach(one -> ids.put(one.producerId(), one.transactionalId()));
+    }
     for (Start start : starts) {
       for (PartitionProducer producer :
           orNone(Objects.requireNonNull(producers.get(start.partition)))) {
