@@ -165,7 +165,8 @@ public final class RecordBatchValidator {
           "batch of "
               + ((long) length + RecordBatch.LOG_OVERHEAD)
               + " bytes is over the limit of "
-              + maxBatchBytes);
+              + maxBatchBytes
+              + "; send smaller batches, or raise the topic's max.message.bytes");
     }
     return null;
   }

@@ -152,6 +152,7 @@ class RecordBatchValidatorTest {
 
     // then
     assertRefused(over, ErrorCode.MESSAGE_TOO_LARGE);
+    assertThat(((BatchValidation.Invalid) over).reason()).contains("max.message.bytes");
     assertThat(at.isValid()).isTrue();
   }
 
