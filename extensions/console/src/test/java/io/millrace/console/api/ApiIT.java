@@ -357,8 +357,17 @@ class ApiIT {
   }
 
   @Test
-  void redriveOfADeletedMessage_stopsUnlessItMayCopy() {
+  void deadLetter_isCounted_andItsRedriveStopsAtADeletedMessageUnlessItMayCopy() {
     cluster.createQueue("jobs");
+    assertThat(api.get("/queues").findValuesAsText("deadLetters")).containsExactly("1");
+    eventually(
+        () ->
+            assertThat(
+                    IntStream.rangeClosed(1, 3)
+                        .boxed()
+                        .flatMap(id -> cluster.nodes().http(id).get("/metrics").body().lines())
+                        .filter(line -> line.startsWith("millrace_queue_dead_letters")))
+                .containsExactly("millrace_queue_dead_letters{group=\"jobs\",topic=\"jobs\"} 1.0"));
     Calls.only(cluster.admin().deleteRecords(Map.of(new TopicPartition("jobs", 0), 1L)));
 
     api.call(409, "POST", "/queues/jobs/jobs/redrive", "{}");
