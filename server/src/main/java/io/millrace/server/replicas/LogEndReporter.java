@@ -1,4 +1,4 @@
-package io.millrace.replication;
+package io.millrace.server.replicas;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
@@ -11,6 +11,9 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.placement.LogExtent;
 import io.millrace.metadata.request.ReportEnds;
+import io.millrace.replication.PartitionRegistry;
+import io.millrace.replication.ReplicaContext;
+import io.millrace.replication.ReplicatedPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -84,7 +87,6 @@ public final class LogEndReporter implements ImageListener {
   }
 
   private void report() {
-
     long brokerEpoch = context.brokerEpoch().getAsLong();
     List<TopicsImage.Partition> leaderless =
         context.image().get().topics().partitionsOn(context.nodeId()).stream()
