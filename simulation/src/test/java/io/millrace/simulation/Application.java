@@ -47,6 +47,9 @@ final class Application {
   private int pipelines;
   private boolean isRunning;
 
+  /** Every third one brings a deletion. Left to chance, the few lives of CI might have none. */
+  private int badMoments;
+
   /** Call before the machines start. */
   Application(ClusterLife life) {
     this.life = life;
@@ -54,6 +57,7 @@ final class Application {
     this.time = cluster.time();
     this.coordinators = new SimulatedCoordinators(cluster);
     this.random = cluster.split();
+    this.badMoments = random.nextInt(3);
     cluster.attach(coordinators);
     life.model.onExcuse(this::excuse);
   }
@@ -110,7 +114,7 @@ final class Application {
       return;
     }
     Uuid output = current.idOf(current.output);
-    if (within(10 * SECOND, () -> hasOpenTransaction(output)) && random.nextInt(3) == 0) {
+    if (within(10 * SECOND, () -> hasOpenTransaction(output)) && badMoments++ % 3 == 0) {
       cluster.reach(DELETED_IN_TRANSACTION);
       cluster.ask(new DeleteTopics(List.of(TopicRef.of(output)), PipelineFaults.GRACE));
       // The coordinator ends the transaction, and must keep its marker for the deleted topic.
