@@ -537,6 +537,14 @@ public final class DirectoryLogManager implements LogManager {
     setAside(id, Reason.UNKNOWN);
   }
 
+  /**
+   * @deprecated use {@link #setAsideAsUnknown}
+   */
+  @Deprecated
+  public void keepUnknown(TopicPartitionId id) {
+    setAsideAsUnknown(id);
+  }
+
   private void setAside(TopicPartitionId id, Reason reason) {
     unopened.remove(id, LOST);
     if (closed) {
@@ -612,6 +620,14 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public Map<TopicPartitionId, EpochEnd> setAsideEnds(Predicate<Uuid> topics) {
     return endsOf(log -> topics.test(log.id().topicId()));
+  }
+
+  /**
+   * @deprecated use {@link #setAsideEnds}
+   */
+  @Deprecated
+  public Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+    return setAsideEnds(topics);
   }
 
   private synchronized Map<TopicPartitionId, EpochEnd> endsOf(Predicate<SetAsideDirectory> wanted) {
