@@ -401,7 +401,7 @@ final class SimulatedNode {
   private LogDirectory directoryOn(
       SimulatedStorage storage, Life life, LongSupplier flushTime, EventLoop clean) {
     EventLoop append = loop(life, "append", this::timeInAppendQueue);
-    // For background work, the journal and other files, so that these finish in any order.
+    // Separate loops let background work, journal flushes and file flushes finish in any order.
     List<EventLoop> flush =
         Stream.of("flush", "flush-journal", "flush-files", "flush-more-files")
             .map(name -> loop(life, name, flushTime))
