@@ -15,7 +15,6 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.replication.follower.FetchLane.State;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -422,7 +421,8 @@ public final class ReplicaFetcher {
       group.session.answered(response.sessionId());
     }
     limit.leaderIsIdle(response.leaderIdle());
-    Map<EventLoop, List<Runnable>> work = new HashMap<>();
+    // The order is fixed so that a simulation can repeat a seed.
+    Map<EventLoop, List<Runnable>> work = new LinkedHashMap<>();
     try {
       for (FetchableTopicResponse topic : response.responses()) {
         for (PartitionData data : topic.partitions()) {
