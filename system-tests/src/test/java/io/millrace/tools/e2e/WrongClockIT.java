@@ -115,10 +115,11 @@ class WrongClockIT {
       cluster.ok("topics create orders --replica-assignment 1:2:3");
       cluster.produce("orders", "a");
 
+      await(
+          "broker 1 has compared its clock",
+          () -> cluster.run("cluster clocks").out().contains("30 days ahead of the other brokers"));
       awaitRetention(cluster);
       assertThat(cluster.consume("orders")).containsExactly("a");
-      assertThat(cluster.run("cluster clocks").out())
-          .contains("30 days ahead of the other brokers");
       assertThat(cluster.run("cluster clocks --accept").err()).contains("cannot all be right");
 
       cluster.clock(1).setError(Duration.ZERO);
