@@ -66,6 +66,18 @@ final class StoredSizeTest {
         .isInstanceOf(AppendResult.Duplicate.class);
   }
 
+  @Test
+  void laterCheckpoint_isNotFlushed_soAPowerCutReturnsToTheEarlierOne() {
+    append(4 * BATCHES_PER_MEGABYTE);
+    fixture.commitAndCheckpoint();
+    append(BATCHES_PER_MEGABYTE);
+    fixture.commitAndCheckpoint();
+
+    assertThat(bytesReadBy(fixture::killAndReopen)).isLessThan(150_000);
+    assertThat(bytesReadBy(fixture::crashAndReopen)).isBetween(1_000_000L, 2_500_000L);
+    assertThat(fixture.log.logEndOffset()).isEqualTo(5 * BATCHES_PER_MEGABYTE);
+  }
+
   /** A busy journal can be emptied between any two tasks of the flush loop, which takes long. */
   @Test
   void checkpointsOfManyLogs_needFewTasksOfTheFlushLoop() throws IOException {

@@ -102,7 +102,10 @@ public final class LogCheckpoints {
       }
       try {
         boolean isFirst = segment.checkpointedPosition() == 0;
-        storedBytes = checkpoint.write(state.storage, state.directory(), state.id.topicId());
+        storedBytes =
+            isFirst
+                ? checkpoint.write(state.storage, state.directory(), state.id.topicId())
+                : checkpoint.update(state.storage, state.directory(), state.id.topicId());
         segment.checkpointed(checkpoint);
         boolean wasTruncated = segment.isDeleted();
         if (wasTruncated) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *   | position : int64 | next offset : int64 | leader epoch : int32 | largest timestamp : int64
  *   | time of the first append : int64 | entries : int32 | entry of {@link IndexPages}*
  *   | length : int32 | content of a .txnindex | length : int32 | content of a .snapshot
- *   | CRC-32C : int32
+ *   | zeros, so that the file ends with a sector | CRC-32C : int32
  * </pre>
  */
 @Internal
@@ -40,6 +40,7 @@ public final class SegmentCheckpoint {
   public static final String FILE = SegmentFiles.name(0, ".checkpoint");
 
   private static final short VERSION = 0;
+  private static final int SECTOR_BYTES = 512;
   private static final int FIXED_BYTES = Short.BYTES + 7 * Long.BYTES + 5 * Integer.BYTES;
 
   private final long baseOffset;
@@ -109,14 +110,42 @@ public final class SegmentCheckpoint {
   /**
    * Replaces the file of a log; durable after the sync of the directory. Blocking.
    *
-   * @return the size of the file
+   * @return the size of the checkpoint, without its padding
    */
   public int write(LogStorage storage, String directory, Uuid topicId) throws IOException {
+    ByteBuffer content = encode(topicId);
+    new IndexFiles(storage, directory, baseOffset).pages().force();
+    AtomicFile.writeUnsynced(storage, AtomicFile.join(directory, FILE), toFile(content));
+    return content.position();
+  }
+
+  /**
+   * Like {@link #write}, for a log that has an earlier checkpoint of the same segment. A file of
+   * the same size is overwritten without a flush, which would take the disk from the producers. A
+   * power cut can then leave an earlier checkpoint or a torn one, and the start reads more.
+   */
+  public int update(LogStorage storage, String directory, Uuid topicId) throws IOException {
+    ByteBuffer content = encode(topicId);
+    try (LogFile file = storage.open(AtomicFile.join(directory, FILE), true)) {
+      if (file.size() == content.capacity()) {
+        file.write(ByteBuffer.wrap(toFile(content)), 0);
+        return content.position();
+      }
+    }
+    return write(storage, directory, topicId);
+  }
+
+  private static byte[] toFile(ByteBuffer content) {
+    return IndexFiles.withChecksum(
+        content.duplicate().position(content.capacity() - Integer.BYTES));
+  }
+
+  /** The buffer has the size of the file, and its position is where the padding begins. */
+  private ByteBuffer encode(Uuid topicId) {
     SparseIndex entries = outline();
     byte[] transactions = aborted().encode();
-    ByteBuffer out =
-        ByteBuffer.allocate(
-            FIXED_BYTES + entries.size() * Entry.BYTES + transactions.length + producers.length);
+    int bytes = FIXED_BYTES + entries.size() * Entry.BYTES + transactions.length + producers.length;
+    ByteBuffer out = ByteBuffer.allocate(bytes + Math.floorMod(-bytes, SECTOR_BYTES));
     out.putShort(VERSION)
         .putLong(topicId.mostSignificantBits())
         .putLong(topicId.leastSignificantBits())
@@ -126,11 +155,10 @@ public final class SegmentCheckpoint {
     for (int i = 0; i < entries.size(); i++) {
       entries.get(i).writeTo(out);
     }
-    out.putInt(transactions.length).put(transactions).putInt(producers.length).put(producers);
-    new IndexFiles(storage, directory, baseOffset).pages().force();
-    AtomicFile.writeUnsynced(
-        storage, AtomicFile.join(directory, FILE), IndexFiles.withChecksum(out));
-    return out.capacity();
+    return out.putInt(transactions.length)
+        .put(transactions)
+        .putInt(producers.length)
+        .put(producers);
   }
 
   /** The checkpoint of a log; null if there is none that is intact and fits its segment. */
