@@ -64,6 +64,9 @@ final class Connector {
   /** The addresses that have not been tried. Only one attempt runs at a time. */
   private final Queue<InetAddress> untried = new ArrayDeque<>();
 
+  /** The IP address of the current attempt. */
+  private String address = "";
+
   Connector(
       NetworkLoops loops,
       String host,
@@ -117,6 +120,7 @@ final class Connector {
     if (result.isCancelled()) {
       return;
     }
+    address = untried.element().getHostAddress();
     InFlightPlaces inFlight = new InFlightPlaces(config.maxInFlight());
     ConnectionHandler handler = new ConnectionHandler(peer, config, inFlight);
     ChannelFuture connecting =
@@ -270,7 +274,7 @@ final class Connector {
     SaslLogin login = config.security().login();
     if (login != null) {
       login
-          .logIn(connection, host, config.connectTimeout())
+          .logIn(connection, host, address, config.connectTimeout())
           .whenCompleteAsync(
               (done, failure) -> {
                 if (failure == null) {

@@ -35,9 +35,9 @@ final class SaslLogin {
    * @param timeout for each request
    * @return fails with a {@link LoginFailure} or a {@link ConnectionException}
    */
-  CompletableFuture<Void> logIn(Connection connection, String host, Duration timeout) {
-    return CompletableFuture.completedFuture(host)
-        .thenApplyAsync(login::start, thread)
+  CompletableFuture<Void> logIn(
+      Connection connection, String host, String address, Duration timeout) {
+    return CompletableFuture.supplyAsync(() -> login.start(host, address), thread)
         .thenCompose(
             first ->
                 connection
@@ -49,7 +49,8 @@ final class SaslLogin {
                         }))
         .thenAccept(
             lifetimeMs ->
-                connection.renewLogin(lifetimeMs, () -> logIn(connection, host, RENEWAL_TIMEOUT)));
+                connection.renewLogin(
+                    lifetimeMs, () -> logIn(connection, host, address, RENEWAL_TIMEOUT)));
   }
 
   /** Completes with the lifetime of the session. */

@@ -4,10 +4,12 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.security.SecuritySettings;
 import java.nio.charset.Charset;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,18 +29,22 @@ public final class ClientLogin {
   /** The first part of the brokers' Kerberos principals. */
   @Internal public static final String SERVICE = "sasl.kerberos.service.name";
 
+  private static final String DNS_LOOKUP = "client.dns.lookup";
+  private static final String CANONICAL_NAMES = "resolve_canonical_bootstrap_servers_only";
+
   /**
    * A broker lists this feature in ApiVersions if the connection needs a login, so that our client
    * can say so. Other clients only see their connection close.
    */
   public static final String REQUIRED_FEATURE = "millrace.login.required";
 
-  private static final Set<String> KEYS = Set.of(MECHANISM, JAAS, USERNAME, PASSWORD, SERVICE);
+  private static final Set<String> KEYS =
+      Set.of(MECHANISM, JAAS, USERNAME, PASSWORD, SERVICE, DNS_LOOKUP);
   private static final String JAAS_SECTION = "KafkaClient";
 
   private final SaslMechanism mechanism;
   private final String advice;
-  private final Function<String, Step> start;
+  private final BiFunction<String, String, Step> start;
   private final Runnable onRefused;
 
   /**
@@ -55,11 +61,14 @@ public final class ClientLogin {
   }
 
   private ClientLogin(SaslMechanism mechanism, String advice, Supplier<Step> start) {
-    this(mechanism, advice, host -> start.get(), () -> {});
+    this(mechanism, advice, (host, address) -> start.get(), () -> {});
   }
 
   private ClientLogin(
-      SaslMechanism mechanism, String advice, Function<String, Step> start, Runnable onRefused) {
+      SaslMechanism mechanism,
+      String advice,
+      BiFunction<String, String, Step> start,
+      Runnable onRefused) {
     this.onRefused = onRefused;
     this.mechanism = mechanism;
     this.advice = advice;
@@ -131,7 +140,13 @@ public final class ClientLogin {
               .formatted(KerberosOptions.MODULE, JAAS));
     }
     String service = settings.get(SERVICE, options.get("serviceName"));
-    return Map.of(JAAS, options.text(), SERVICE, service.isEmpty() ? "kafka" : service);
+    Map<String, String> complete = new HashMap<>();
+    complete.put(JAAS, options.text());
+    complete.put(SERVICE, service.isEmpty() ? "kafka" : service);
+    if (settings.get(DNS_LOOKUP, "").equalsIgnoreCase(CANONICAL_NAMES)) {
+      complete.put(DNS_LOOKUP, CANONICAL_NAMES);
+    }
+    return Map.copyOf(complete);
   }
 
   private static ClientLogin withKerberos(SecuritySettings given) {
@@ -139,7 +154,8 @@ public final class ClientLogin {
     KerberosClient client =
         new KerberosClient(
             new KerberosOptions(JaasText.options(settings.get(JAAS, ""))),
-            settings.get(SERVICE, ""));
+            settings.get(SERVICE, ""),
+            new KerberosHosts(CANONICAL_NAMES.equals(settings.get(DNS_LOOKUP))));
     return new ClientLogin(
         SaslMechanism.GSSAPI, "See also the broker's audit log", client::start, client::onRefused);
   }
@@ -219,7 +235,13 @@ public final class ClientLogin {
   /** Like {@link #start()}. Kerberos needs the broker's host name, and blocks for the KDC. */
   @Internal
   public Step start(String host) {
-    return start.apply(host);
+    return start(host, host);
+  }
+
+  /** Like {@link #start(String)}, with the IP address at which the host was reached. */
+  @Internal
+  public Step start(String host, String address) {
+    return start.apply(host, address);
   }
 
   /** To be called when a broker has refused the login. */

@@ -19,15 +19,21 @@ final class KerberosClient {
 
   private final KerberosTickets tickets;
   private final String service;
+  private final KerberosHosts hosts;
 
-  KerberosClient(KerberosOptions options, String service) {
+  KerberosClient(KerberosOptions options, String service, KerberosHosts hosts) {
+    this.hosts = hosts;
     this.tickets = new KerberosTickets(options);
     this.service = service;
   }
 
   /** Blocks while the KDC is asked. */
-  Step start(String host) {
+  Step start(String host, String address) {
     Subject subject = tickets.subject();
+    return hosts.ticket(host, address, name -> firstStep(subject, name));
+  }
+
+  private Step firstStep(Subject subject, String host) {
     String[] mechanisms = {SaslMechanism.GSSAPI.saslName()};
     PrivilegedExceptionAction<Step> first =
         () -> {
@@ -44,6 +50,7 @@ final class KerberosClient {
 
   void onRefused() {
     tickets.forgetServiceTickets();
+    hosts.forget();
   }
 
   private static Step step(SaslClient client, byte @Nullable [] message) {

@@ -55,7 +55,7 @@ public final class KerberosFailures {
     return switch (code) {
       case UNKNOWN_CLIENT -> "Check the principal and its realm";
       case UNKNOWN_SERVICE ->
-          "The host name in bootstrap.servers and advertised.listeners must be the one in the broker's principal, and sasl.kerberos.service.name its first part";
+          "The host name in bootstrap.servers and advertised.listeners must be the one in the broker's principal, and sasl.kerberos.service.name its first part. An IP address needs a reverse lookup that gives this name, and an alias needs client.dns.lookup=resolve_canonical_bootstrap_servers_only";
       case CLOCK_SKEW -> "The clocks of this machine and the KDC differ too much. Synchronize them";
       default ->
           "Check the realm and its KDC in /etc/krb5.conf, or in the file that -Djava.security.krb5.conf names";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -40,6 +41,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.Writer;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -187,14 +189,23 @@ class KerberosTest {
   }
 
   @Test
-  void doctor_explainsWhatIsWrongWithAClient() throws Exception {
+  void brokerThatIsGivenByAddress_getsTheTicketForItsName() throws IOException {
+    assumeTrue(InetAddress.getLoopbackAddress().getCanonicalHostName().equals("localhost"));
     Map<String, String> byAddress = client(0, alice);
     byAddress.put("bootstrap.servers", "127.0.0.1:" + ports.get(0));
+
+    assertThat(whoIs(byAddress)).isEqualTo("alice");
+  }
+
+  @Test
+  void doctor_explainsWhatIsWrongWithAClient() throws Exception {
+    Map<String, String> unknownService = client(0, alice);
+    unknownService.put(ClientLogin.SERVICE, "absent");
     String outdated = kdc.add("dave", "");
     kdc.admin("cpw -randkey dave");
 
     assertThat(doctor(client(0, alice))).contains("answers over SASL_PLAINTEXT");
-    assertThat(doctor(byAddress)).contains("kafka/127.0.0.1", "host name");
+    assertThat(doctor(unknownService)).contains("absent/localhost", "host name");
     assertThat(doctor(client(0, outdated))).contains("Export the keytab again");
     assertThat(doctor(client(0, Kdc.jaas("dave", kdc.keytab("alice"))))).contains("no usable key");
     assertThat(doctor(client(0, Kdc.jaas("dave", directory)))).contains("is not a file");

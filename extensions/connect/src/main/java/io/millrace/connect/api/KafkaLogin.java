@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaLogin {
   private static final String SECURITY = "org.apache.kafka.common.security.";
+  private static final String DNS_LOOKUP = "client.dns.lookup";
 
   private KafkaLogin() {}
 
@@ -34,19 +35,20 @@ public final class KafkaLogin {
       }
     }
     if (settings.getOrDefault("security.protocol", "").toUpperCase(Locale.ROOT).contains("SASL")) {
-      completeSasl(settings);
+      completeSasl(settings, client.getProperty(DNS_LOOKUP, ""));
     }
     completeTls(settings);
     return settings;
   }
 
-  private static void completeSasl(Map<String, String> settings) {
+  private static void completeSasl(Map<String, String> settings, String dnsLookup) {
     String mechanism = ClientLogin.mechanismOf(new SecuritySettings(settings));
     settings.put(ClientLogin.MECHANISM, mechanism);
     String user = settings.remove(ClientLogin.USERNAME);
     String password = settings.remove(ClientLogin.PASSWORD);
     if (mechanism.equals("GSSAPI")) {
-      ClientLogin.kerberosSettings(new SecuritySettings(settings)).forEach(settings::putIfAbsent);
+      ClientLogin.kerberosSettings(new SecuritySettings(settings).with(DNS_LOOKUP, dnsLookup))
+          .forEach(settings::putIfAbsent);
     } else if (mechanism.equals("OAUTHBEARER")) {
       settings.putIfAbsent(
           ClientLogin.JAAS, SECURITY + "oauthbearer.OAuthBearerLoginModule required;");

@@ -70,4 +70,20 @@ class ConfigsTest {
     assertThat(JaasText.options(KafkaLogin.of(client).getOrDefault("sasl.jaas.config", "")))
         .isEqualTo(Map.of("username", "me", "password", "a \"b\\c"));
   }
+
+  @Test
+  void kerberosLogin_keepsTheChoiceOfCanonicalNames() throws IOException {
+    String canonical = "resolve_canonical_bootstrap_servers_only";
+    Properties client = new Properties();
+    client.putAll(
+        Map.of(
+            "security.protocol",
+            "SASL_SSL",
+            "sasl.mechanism",
+            "GSSAPI",
+            "client.dns.lookup",
+            canonical));
+
+    assertThat(KafkaLogin.of(client)).containsEntry("client.dns.lookup", canonical);
+  }
 }
