@@ -359,7 +359,6 @@ abstract class TableCopyCases {
           """
       --topic all.public.tpyed | no topic all.public.tpyed (did you mean all.public.typed?)
       --topic all.public.computed | has no column twice
-      --set task.max=2 | no setting task.max (did you mean tasks.max?)
       --set connection.username=${DB_USER} | connection.username has ${DB_USER}, which cannot be resolved
       --set connection.username=${env:USER} | no config provider
       --set connection.username=${file:db.properties:user} | be named by its full path

@@ -11,12 +11,12 @@ public final class SettingNames {
   /** Families of settings that are passed on, so that no plugin declares all their members. */
   private static final Pattern PASSED_ON =
       Pattern.compile(
-          "(transforms|predicates|(key|value|header)\\.converter|topic\\.creation|producer|consumer|admin|source|target|database|driver|hibernate|column|internal|signal|schema\\.history|snapshot\\.select|exact)\\..+");
+          "(transforms|predicates|(key|value|header)\\.converter|topic\\.creation|producer|consumer|admin|source|target|database|driver|hibernate|column|internal|signal|schema\\.history|snapshot\\.select|exact|iceberg\\.(catalog|hadoop|kafka|table|tables\\.[\\w-]+-props))\\..+");
 
   private SettingNames() {}
 
   /**
-   * Plugins also read settings that they do not declare. So an unknown name counts as a typo only
+   * Plugins also read settings that they do not declare. So an unknown name is only a warning, even
    * if it is nearly a declared one.
    */
   public static void check(Collection<String> given, Set<String> declared, Review review) {
@@ -30,6 +30,8 @@ public final class SettingNames {
       String last = key.substring(prefix.length());
       List<String> family =
           declared.stream()
+              // A name that continues a declared one is usually read by its prefix.
+              .filter(name -> !key.startsWith(name + "."))
               .filter(name -> name.startsWith(prefix))
               .map(name -> name.substring(prefix.length()))
               .toList();
@@ -39,7 +41,7 @@ public final class SettingNames {
               ? Spelling.advice(last, family)
               : "did you mean " + prefix + nearest + "?";
       if (advice != null) {
-        review.typos().add("the connector has no setting " + key + " (" + advice + ")");
+        review.warnings().add("the connector declares no setting " + key + " (" + advice + ")");
       } else if (!isPassedOn) {
         review
             .warnings()

@@ -79,6 +79,7 @@ public final class ApacheRuntime implements ConnectRuntime {
   public void start() throws IOException {
     WorkerSettings settings = Host.current().settings();
     String stamp = settings.directory().pluginStamp();
+    System.setProperty("sun.java.command", WorkerFile.write(settings));
     try {
       connect = new Launcher(stamp).startConnect(settings.properties());
     } catch (KafkaException e) {

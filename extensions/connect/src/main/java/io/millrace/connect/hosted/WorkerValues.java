@@ -1,15 +1,18 @@
 package io.millrace.connect.hosted;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigData;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.provider.ConfigProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves ${millrace:encrypted:TEXT} to a password, and ${millrace:login:KEY} to a client setting
- * of the worker.
+ * Resolves ${millrace:encrypted:TEXT} to a password, ${millrace:login:KEY} to a client setting of
+ * the worker, and ${millrace:worker:KEY} to a setting in the {@link WorkerFile}.
  */
 public final class WorkerValues implements ConfigProvider {
   @Override
@@ -30,7 +33,12 @@ public final class WorkerValues implements ConfigProvider {
       host.secrets().add(password);
       return password;
     }
-    String value = path.equals("login") ? host.settings().login().get(key) : null;
+    String value =
+        switch (path) {
+          case "login" -> host.settings().login().get(key);
+          case "worker" -> workerSetting(host, key);
+          default -> null;
+        };
     if (value == null) {
       throw new ConfigException(
           "this worker has no value for "
@@ -40,6 +48,16 @@ public final class WorkerValues implements ConfigProvider {
               + "; give all workers the same client settings");
     }
     return value;
+  }
+
+  /** The setting may itself refer to a config provider. */
+  private static @Nullable String workerSetting(Host host, String key) {
+    try {
+      String value = WorkerFile.values(host.settings()).get(key);
+      return value == null ? null : host.resolve(Map.of(key, value)).get(key);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
