@@ -416,6 +416,18 @@ public enum Check {
       "They work as usual, but no change may take them further beyond a limit.",
       "Add replicas or raise min.insync.replicas. The number of partitions cannot be reduced.",
       "millrace topics describe {topic}"),
+  ACL_DENIES_NOBODY(
+      Severity.WARNING,
+      "deny rules that match no client",
+      "The clients that these ACLs are meant for are not denied anything by them.",
+      "Add ACLs for each user and IP address instead, and remove these.",
+      "millrace acls list"),
+  ACL_ALLOWS_NOBODY(
+      Severity.NOTICE,
+      "allow rules that match no client",
+      "The clients that these ACLs are meant for get no access from them.",
+      "Add ACLs for each user and IP address instead, and remove these.",
+      "millrace acls list"),
   IGNORED_POLICY(
       Severity.NOTICE,
       "policy plugins that are ignored",

@@ -29,6 +29,7 @@ final class ImageFindings {
   private final int nodeId;
   private final Map<String, String> topicDefaults;
   private final TopicPolicy policy;
+  private final AclFindings acls = new AclFindings();
   private long revision = Long.MIN_VALUE;
   private List<Finding> findings = List.of();
 
@@ -56,6 +57,7 @@ final class ImageFindings {
     List<Finding> found = new ArrayList<>(NodeRules.judgeBrokers(brokers));
 
     found.addAll(localOnly(brokers));
+    found.addAll(acls.of(image.acls()));
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
     for (TopicImage topic : image.topics().byName()) {

@@ -10,6 +10,7 @@ import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.acl.ResourcePattern;
 import io.millrace.protocol.acl.ResourceType;
+import io.millrace.protocol.acl.UnmatchedAcls;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -56,6 +57,8 @@ final class AclsAddCommand implements Callable<Integer> {
     }
     console.say("Added:");
     AclText.print(console, acls);
+    UnmatchedAcls.warning(acls)
+        .ifPresent(warning -> console.err().println("millrace: warning: " + warning));
     if (operations.isConsumer()
         && acls.stream().noneMatch(acl -> acl.pattern().type() == ResourceType.GROUP)) {
       console.hint("A consumer in a group also needs a permission on the group: add --group.");

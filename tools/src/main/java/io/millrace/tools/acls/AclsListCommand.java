@@ -45,11 +45,9 @@ final class AclsListCommand implements Callable<Integer> {
   }
 
   private boolean applies(Acl acl) {
-    List<Principal> users = subjects.users();
+
     List<Resource> resources = subjects.resources();
-    return (users.isEmpty()
-            || users.contains(acl.principal())
-            || acl.principal().equals(Principal.EVERYONE))
+    return (subjects.selects(acl.principal()) || acl.principal().equals(Principal.EVERYONE))
         && (resources.isEmpty()
             || resources.stream().anyMatch(one -> AclFilter.applyingTo(one).matches(acl)));
   }

@@ -66,7 +66,7 @@ final class AclsRemoveCommand implements Callable<Integer> {
   private boolean isChosen(Acl acl) {
     return (operations.isEmpty() || operations.on(acl.pattern().type()).contains(acl.operation()))
         && acl.permission() == rule.permission()
-        && selects(subjects.users(), acl.principal())
+        && subjects.selects(acl.principal())
         && selects(subjects.resources().stream().map(rule::pattern).toList(), acl.pattern())
         && selects(rule.hosts(), acl.host());
   }

@@ -85,6 +85,11 @@ final class SubjectOptions {
     }
   }
 
+  /** Whether the options choose a stored principal, which may have another type than User. */
+  boolean selects(Principal principal) {
+    return users.isEmpty() || users().contains(principal) || users.contains(principal.toString());
+  }
+
   private static Principal user(String name) {
     String type = Principal.USER_TYPE + ":";
     return Principal.parse(name.startsWith(type) ? name : type + name);

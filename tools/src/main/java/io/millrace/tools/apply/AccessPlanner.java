@@ -7,11 +7,11 @@ import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.AclPermission;
-import io.millrace.protocol.acl.Hosts;
 import io.millrace.protocol.acl.PatternType;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.ResourcePattern;
 import io.millrace.protocol.acl.ResourceType;
+import io.millrace.protocol.acl.UnmatchedAcls;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import io.millrace.protocol.sasl.ScramCredential;
@@ -269,8 +269,9 @@ final class AccessPlanner {
   /** These are not errors, because brokers accept such ACLs and an export may have them. */
   private static List<String> warnings(Acl acl) {
     ResourcePattern pattern = acl.pattern();
-    if (!Hosts.isValid(acl.host())) {
-      return List.of("warning: it has no effect, because the host is not an IP address");
+    String unmatched = UnmatchedAcls.reason(acl);
+    if (unmatched != null) {
+      return List.of("warning: it has no effect, because " + unmatched);
     }
     if (acl.operation() != AclOperation.ALL
         && !pattern.type().operations().contains(acl.operation())) {

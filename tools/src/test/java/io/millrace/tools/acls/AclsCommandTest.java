@@ -8,8 +8,10 @@ import io.millrace.client.TopicPartition;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.AclPermission;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.Resource;
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import java.nio.file.Path;
@@ -148,5 +150,33 @@ class AclsCommandTest {
     assertThat(node.run("configs describe --topic t").err())
         .contains("User:ANONYMOUS has no DescribeConfigs permission on Topic:t", "acls explain");
     assertThat(node.run("consume t").err()).contains("Read to consume");
+  }
+
+  @Test
+  void aclForAGroupOfUsers_isAddedWithAWarning() {
+    assertThat(node.run("acls add --principal Group:ops --topic t --operation Read").err())
+        .contains("warning", "has no effect");
+    assertThat(node.run("acls add --user ops --topic t --operation Read").err())
+        .doesNotContain("warning");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Group:ops, *", "user:ann, *", "User:ann, laptop"})
+  void denialThatMatchesNobody_isAFindingUntilItIsRemoved(String principal, String host) {
+    var acl =
+        new Acl(
+            Resource.topic("t").literal(),
+            Principal.parse(principal),
+            host,
+            AclOperation.READ,
+            AclPermission.DENY);
+    CommandNode.get(node.admin().createAcls(List.of(acl)));
+    Await.eventually(() -> assertThat(node.run("cluster status").out()).contains(principal));
+    assertThat(node.run("acls list --principal " + principal).out()).contains(principal);
+
+    node.run("acls remove --deny --principal " + principal);
+
+    assertThat(acls()).isEmpty();
+    Await.eventually(() -> assertThat(node.run("cluster status").out()).doesNotContain(principal));
   }
 }

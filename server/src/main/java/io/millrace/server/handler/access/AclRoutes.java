@@ -11,6 +11,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclMessages;
+import io.millrace.protocol.acl.UnmatchedAcls;
 import io.millrace.protocol.message.CreateAclsRequest;
 import io.millrace.protocol.message.CreateAclsResponse;
 import io.millrace.protocol.message.CreateAclsResponse.AclCreationResult;
@@ -35,12 +36,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The APIs that list, create and delete ACLs (KIP-140). A change is answered when all live brokers
  * enforce it.
  */
 public final class AclRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(AclRoutes.class);
   private static final int TIMEOUT_MS = 30_000;
   private static final Result OFF =
       Result.of(
@@ -91,6 +95,7 @@ public final class AclRoutes {
     List<Acl> valid = new ArrayList<>();
     List<Result> checked =
         readAll(request.creations(), wire -> valid.add(AclMessages.acl(wire).validate()));
+    UnmatchedAcls.warning(valid).ifPresent(warning -> LOG.warn("The ACL {}", warning));
     Queue<Result> written = new ArrayDeque<>();
     BiConsumer<List<Acl>, Result> note =
         (part, result) -> written.addAll(Collections.nCopies(part.size(), result));

@@ -1,0 +1,39 @@
+package io.millrace.protocol.acl;
+
+import io.millrace.api.Internal;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes ACLs that apply to no client. Brokers accept them, as Kafka's do, because links and
+ * tools copy them from clusters whose plugins know groups or host names. Pure.
+ */
+@Internal
+public final class UnmatchedAcls {
+  /** Commands and the console put User: before any name, also before one that has a type. */
+  private static final String GROUP_AS_USER = "Group:";
+
+  private UnmatchedAcls() {}
+
+  /** Why the ACL matches no client; null if it can match one. */
+  public static @Nullable String reason(Acl acl) {
+    Principal principal = acl.principal();
+    if (!principal.type().equals(Principal.USER_TYPE)) {
+      return "every client has a principal of the type User";
+    }
+    if (principal.name().startsWith(GROUP_AS_USER)) {
+      return "users have no groups, and only a user with this very name would match";
+    }
+    return Hosts.isValid(acl.host()) ? null : "the host is not an IP address";
+  }
+
+  /** One line about the first of these ACLs that matches no client. */
+  public static Optional<String> warning(List<Acl> acls) {
+    return acls.stream()
+        .filter(acl -> reason(acl) != null)
+        .findFirst()
+        .map(acl -> "'" + acl + "' has no effect, because " + reason(acl))
+        .map(line -> line.replaceAll("\\p{Cc}", "?"));
+  }
+}
