@@ -53,7 +53,7 @@ public final class DynamicBrokerConfigs {
               Integer.MAX_VALUE,
               0,
               Integer.MAX_VALUE,
-              "Maximum number of open connections; further ones are closed immediately.")
+              "Maximum number of connections of clients; further ones are closed.")
           .usable(1, Integer.MAX_VALUE);
 
   public static final int MAX_CLEANER_THREADS = 64;
@@ -183,7 +183,7 @@ public final class DynamicBrokerConfigs {
           DELETE_GRACE,
           DISK_RESERVE,
           HEAL_AFTER,
-          MAX_CONNECTIONS,
+          MAX_CONNECTIONS,ConnectionKeys.PER_IP, ConnectionKeys.OVERRIDES, ConnectionKeys.CREATION_RATE,
           PRODUCER_EXPIRATION_MS,
           SLOW_DETECTION);
 
@@ -281,7 +281,7 @@ public final class DynamicBrokerConfigs {
           name
               + "="
               + value
-              + " could lock out the other brokers and the command that would undo it: set at least "
+              + " could lock out the command that would undo it: set at least "
               + MIN_DYNAMIC_CONNECTIONS
               + ", or set it in the broker's file");
     }

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.config.ConnectionKeys;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.BrokerImage;
@@ -12,6 +13,8 @@ import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.network.ConnectionRules;
+import io.millrace.server.network.NettyServer;
 import io.millrace.server.quota.Quotas;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -122,7 +125,9 @@ final class RegistrationService implements NodeService {
     quorum.await(
         ImageWait.until(metadata.client(), image -> image.revision() >= epoch),
         "the newest metadata");
-    Quotas quotas = listeners.server().quotas();
+    NettyServer server = listeners.server();
+    server.limitConnections(connectionRules(settings));
+    Quotas quotas = server.quotas();
     metadata
         .client()
         .addListener(
@@ -131,11 +136,24 @@ final class RegistrationService implements NodeService {
                   .anyMatch(one -> one.type() == ConfigResource.Type.QUOTA)) {
                 quotas.update(image.configs());
               }
+              if (!delta.configs().isEmpty()) {
+                server.limitConnections(connectionRules(settings));
+              }
             });
-    listeners.server().open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
+    server.open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
     quorum.await(
         ImageWait.until(metadata.client(), image -> isActive(image.cluster(), epoch)),
         "the controller to unfence this broker");
+  }
+
+  private ConnectionRules connectionRules(BrokerSettings settings) {
+    return new ConnectionRules(
+        settings.get(ConnectionKeys.PER_IP),
+        settings.get(ConnectionKeys.OVERRIDES),
+        settings.get(ConnectionKeys.CREATION_RATE),
+        context.config().listeners().interBroker(),
+        listeners.bound().size() > 1,
+        clusterId);
   }
 
   private boolean isActive(ClusterImage cluster, long epoch) {

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.Internal;
 import io.millrace.config.ConfigKey;
+import io.millrace.config.ConnectionKeys;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.memory.MemoryShare;
 import java.util.List;
@@ -122,6 +123,9 @@ public record NetworkConfig(
         THREADS,
         MAX_REQUEST,
         DynamicBrokerConfigs.MAX_CONNECTIONS,
+        ConnectionKeys.PER_IP,
+        ConnectionKeys.OVERRIDES,
+        ConnectionKeys.CREATION_RATE,
         IDLE,
         QUEUED_REQUESTS,
         QUEUED_BYTES,

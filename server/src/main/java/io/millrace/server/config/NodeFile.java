@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.config.ConnectionKeys;
 import io.millrace.config.Spelling;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
@@ -208,6 +209,10 @@ final class NodeFile {
     // In Kafka these are empty by default, and templates often leave them empty.
     settings.remove(AclConfig.AUTHORIZER.name(), "");
     settings.remove(AclConfig.SUPER_USERS.name(), "");
+    settings.remove(ConnectionKeys.OVERRIDES.name(), "");
+    // Earlier releases ignored these two, and so started with empty values.
+    settings.remove(ConnectionKeys.PER_IP.name(), "");
+    settings.remove(ConnectionKeys.CREATION_RATE.name(), "");
     if ("".equals(settings.get(QuorumConfig.RACK.name()))) {
       settings.remove(QuorumConfig.RACK.name());
       warnings.add("broker.rack is empty, so this node belongs to no rack");

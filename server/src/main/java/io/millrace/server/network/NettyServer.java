@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +59,7 @@ public final class NettyServer implements AutoCloseable {
   private final PendingLogins pendingLogins;
   private final List<Channel> listeners = new ArrayList<>();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final AtomicInteger connectionCount = new AtomicInteger();
+  private final LimitGate.Shared gates;
   private volatile IntSupplier maxConnections = () -> MAX_EARLY_CONNECTIONS;
   private volatile @Nullable JoinService joins;
   private volatile boolean isOpen;
@@ -103,6 +102,12 @@ public final class NettyServer implements AutoCloseable {
                 budgets.of(HeapShare.WAITING_REQUESTS), budgets.of(HeapShare.RESPONSES)));
     this.loops = new NetworkLoops("network@" + nodeId, config.networkThreads());
     loops.group().forEach(DeferredWakeUps::enableOn);
+    this.gates =
+        new LimitGate.Shared(
+            new ConnectionLimits(clock, loops::lookUp),
+            new ExcessConnections(),
+            () -> maxConnections.getAsInt(),
+            this::reportRefusal);
     this.logins = logins;
     this.pendingLogins = new PendingLogins(logins.config().maxUnauthenticated());
     metrics.add(
@@ -177,6 +182,12 @@ public final class NettyServer implements AutoCloseable {
     listeners.forEach(channel -> channel.config().setAutoRead(true));
   }
 
+  /** Sets the limits for new connections of clients. Any thread. */
+  @Internal
+  public void limitConnections(ConnectionRules rules) {
+    gates.limits().update(rules);
+  }
+
   /**
    * Begins to answer nodes that ask for a certificate. This cannot wait for {@link #open}, because
    * the quorum may need those nodes. Until then, other requests are held.
@@ -219,10 +230,11 @@ public final class NettyServer implements AutoCloseable {
    */
   boolean adopt(Channel channel, String listener, ListenerSecurity security, Transport transport) {
     Connections pipeline = new Connections(listener, security);
-    if (!pipeline.admit(channel)) {
+    LimitGate gate = pipeline.admit(channel);
+    if (gate == null) {
       return false;
     }
-    pipeline.serve(channel, transport);
+    pipeline.serve(channel, transport, gate);
     return true;
   }
 
@@ -256,27 +268,18 @@ public final class NettyServer implements AutoCloseable {
         .join();
   }
 
-  /** Delays or closes a new connection whose address has opened too many (KIP-612). */
-  private boolean admitByQuota(Channel channel) {
-    if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
-      return true; // it is already closed
-    }
-    int delay = shared.quotas().connectionDelayMillis(remote.getAddress());
-    if (delay == Quotas.REFUSED) {
-      shared.metrics().connectionRefused();
-      shared
-          .strangers()
-          .warn("refused connection: connection_creation_rate exceeded, remote=" + remote);
-      channel.close();
-      return false;
-    }
-    if (delay > 0) {
+  private void reportRefusal(String reason) {
+    shared.metrics().connectionRefused();
+    shared.strangers().warn("refused connection: " + reason);
+  }
+
+  private static void delayReading(Channel channel, long nanos) {
+    if (nanos > 0) {
       channel.config().setAutoRead(false);
       channel
           .eventLoop()
-          .schedule(() -> channel.config().setAutoRead(true), delay, TimeUnit.MILLISECONDS);
+          .schedule(() -> channel.config().setAutoRead(true), nanos, TimeUnit.NANOSECONDS);
     }
-    return true;
   }
 
   /** Creates the pipeline of each connection, or closes it if there are too many. */
@@ -297,8 +300,9 @@ public final class NettyServer implements AutoCloseable {
 
     @Override
     protected void initChannel(Channel channel) {
-      if (admit(channel)) {
-        security.accept(channel, silenceLimit(), transport -> serve(channel, transport));
+      LimitGate gate = admit(channel);
+      if (gate != null) {
+        security.accept(channel, silenceLimit(), transport -> serve(channel, transport, gate));
       }
     }
 
@@ -308,10 +312,17 @@ public final class NettyServer implements AutoCloseable {
       return Duration.ofMillis(sasl == null ? config.idleTimeoutMs() : sasl.timeoutMs());
     }
 
-    /** Counts a new connection, or closes it. */
-    private boolean admit(Channel channel) {
-      if (!admitByQuota(channel)) {
-        return false;
+    /** Counts a new connection, or closes it and returns null. */
+    private @Nullable LimitGate admit(Channel channel) {
+      if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
+        channel.close(); // The client has gone already.
+        return null;
+      }
+      int quotaMillis = shared.quotas().connectionDelayMillis(remote.getAddress());
+      if (quotaMillis == Quotas.REFUSED) {
+        reportRefusal("connection_creation_rate exceeded, remote=" + remote);
+        channel.close();
+        return null;
       }
       // Stored state that fills the pool must not lock out followers, or the operator who deletes
       // it.
@@ -320,27 +331,19 @@ public final class NettyServer implements AutoCloseable {
           && !budget.admitsNew(hostOf(channel), CONNECTION_BYTES)) {
         shared.metrics().connectionRefused();
         channel.close();
-        return false;
+        return null;
       }
+      LimitGate gate = new LimitGate(gates, channel, remote.getAddress(), listener);
+      long waitNanos = gate.accept();
+      if (waitNanos == ConnectionLimits.REFUSED) {
+        return null;
+      }
+      delayReading(channel, Math.max(waitNanos, TimeUnit.MILLISECONDS.toNanos(quotaMillis)));
       countWhileOpen(channel, CONNECTION_BYTES);
-      int limit = maxConnections.getAsInt();
-      if (connectionCount.incrementAndGet() > limit) {
-        connectionCount.decrementAndGet();
-        shared.metrics().connectionRefused();
-        shared.strangers().warn("refused connection: max.connections=" + limit + " reached");
-        channel.close();
-        return false;
-      }
       shared.metrics().connectionOpened();
       connections.add(channel);
-      channel
-          .closeFuture()
-          .addListener(
-              closed -> {
-                connectionCount.decrementAndGet();
-                shared.metrics().connectionClosed();
-              });
-      return true;
+      channel.closeFuture().addListener(closed -> shared.metrics().connectionClosed());
+      return gate;
     }
 
     private static BudgetUser hostOf(Channel channel) {
@@ -359,7 +362,7 @@ public final class NettyServer implements AutoCloseable {
     }
 
     /** Adds the handlers for requests. */
-    private void serve(Channel channel, Transport transport) {
+    private void serve(Channel channel, Transport transport, LimitGate gate) {
       if (transport.protocol().usesTls()) {
         countWhileOpen(channel, TLS_BYTES);
       }
@@ -387,6 +390,8 @@ public final class NettyServer implements AutoCloseable {
             .pipeline()
             .addLast(new StartGate(() -> isOpen, () -> waitingFor(transport.protocol())));
       }
+      gate.identify(transport.identity(), security.requiresProofOfReplicas());
+      channel.pipeline().addLast(gate);
       if (transport.protocol().usesSasl()) {
         channel
             .pipeline()

@@ -3,11 +3,7 @@ package io.millrace.server.network;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.codec.FrameLimits;
-import io.millrace.protocol.codec.MalformedMessageException;
-import io.millrace.protocol.codec.WireReader;
 import io.millrace.protocol.codec.WireWriter;
-import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.ResponseHeader;
@@ -29,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class StartGate extends ChannelInboundHandlerAdapter {
   private static final long POLL_MILLIS = 50;
   private static final int MAX_HELD_BYTES = 16 << 10;
-  private static final short FIRST_WITH_SOFTWARE = 3;
   private static final ApiKey API = ApiKey.API_VERSIONS;
 
   private final BooleanSupplier isOpen;
@@ -69,30 +64,11 @@ final class StartGate extends ChannelInboundHandlerAdapter {
       return;
     }
     String reason = waitingFor.get();
-    RequestHeader header = reason == null ? null : greetingOfOwnClient(frame);
-    if (reason != null && header != null) {
-      refuse(ctx, header, reason);
+    OwnGreeting greeting = reason == null ? null : OwnGreeting.read(frame);
+    if (reason != null && greeting != null) {
+      refuse(ctx, greeting.header(), reason);
     } else {
       ctx.executor().schedule(() -> check(ctx), POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private static @Nullable RequestHeader greetingOfOwnClient(ByteBuf frame) {
-    int start = frame.readerIndex();
-    if (frame.readableBytes() < 2 * Short.BYTES || frame.getShort(start) != API.id()) {
-      return null;
-    }
-    short version = frame.getShort(start + Short.BYTES);
-    if (version < FIRST_WITH_SOFTWARE || version > API.highestVersion()) {
-      return null;
-    }
-    try {
-      WireReader in = new WireReader(frame.duplicate(), FrameLimits.DEFAULT);
-      RequestHeader header = RequestHeader.read(in, API.requestHeaderVersion(version));
-      String software = ApiVersionsRequest.read(in, version).clientSoftwareName();
-      return software.equals("millrace") ? header : null;
-    } catch (MalformedMessageException e) {
-      return null;
     }
   }
 

@@ -4,6 +4,7 @@ import io.millrace.config.ClientMetricsConfigs;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigType;
+import io.millrace.config.ConnectionKeys;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.config.Spelling;
 import io.millrace.config.TopicConfigKey;
@@ -288,7 +289,7 @@ final class ConfigChanges {
                 + (named ? "" : ": add it to the request, which resets all configs it omits"));
   }
 
-  private static @Nullable Result problemOfBroker(Wanted wanted) {
+  private @Nullable Result problemOfBroker(Wanted wanted) {
     for (Change change : wanted.changes()) {
       if (change.operation() == Operation.DELETE) {
         continue;
@@ -332,8 +333,36 @@ final class ConfigChanges {
       } catch (ConfigException e) {
         return Result.of(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));
       }
+      if (change.key().equals(ConnectionKeys.PER_IP.name())
+          && ConnectionKeys.PER_IP.parse(change.value()) == 0
+          && !leavesOverrides(wanted)) {
+        return Result.of(
+            ErrorCode.INVALID_CONFIG,
+            change.key()
+                + "=0 would refuse every client: also set "
+                + ConnectionKeys.OVERRIDES.name());
+      }
     }
     return null;
+  }
+
+  /** Whether some hosts have connection limits of their own after a change of broker configs. */
+  private boolean leavesOverrides(Wanted wanted) {
+    String key = ConnectionKeys.OVERRIDES.name();
+    var configs = image.get().configs();
+    String value =
+        wanted.replaceAll()
+            ? null
+            : configs.get(new ConfigResource(ConfigResource.Type.BROKER, wanted.name()), key);
+    for (Change change : wanted.changes()) {
+      if (change.key().equals(key)) {
+        value = change.operation() == Operation.SET ? change.value() : null;
+      }
+    }
+    if (value == null && !wanted.name().isEmpty()) {
+      value = configs.get(ConfigResource.BROKER_DEFAULT, key);
+    }
+    return value != null && !value.isBlank();
   }
 
   private static Result notSettable(Change change) {
