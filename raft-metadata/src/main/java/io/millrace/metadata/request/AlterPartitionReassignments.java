@@ -7,10 +7,12 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.placement.Reassignments;
 import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -73,6 +75,8 @@ public record AlterPartitionReassignments(
     List<MetadataChange> changes = new ArrayList<>();
     List<PartitionResult> answers = new ArrayList<>();
     Set<String> seen = new HashSet<>();
+    Set<ConfigRecord> keptConfigs = new LinkedHashSet<>();
+    TopicPolicy policy = context.configs().policy();
     int limit = context.topics().maxPartitionsPerRequest();
     for (Change change : partitions) {
       Result result = Result.OK;
@@ -82,7 +86,7 @@ public record AlterPartitionReassignments(
               ErrorCode.INVALID_REQUEST,
               "partition " + change.topic() + ":" + change.partition() + " is named twice");
         }
-        if (changes.size() >= limit) {
+        if (changes.size() + keptConfigs.size() >= limit) {
           throw new RejectedException(
               ErrorCode.POLICY_VIOLATION,
               "one request can move at most " + limit + " partitions; send the others later");
@@ -94,10 +98,16 @@ public record AlterPartitionReassignments(
             change.cancel() ? cancel(state, active, change) : move(image, state, active, change);
         if (!next.equals(state)) {
           if (!change.cancel()) {
-            context
-                .configs()
-                .policy()
-                .checkMove(image, topic.name(), state, active, change.replicas().size());
+            policy.checkMove(image, topic.name(), state, active, change.replicas());
+            ConfigRecord kept =
+                policy.configForMove(
+                    image.configs(),
+                    topic.name(),
+                    state.replicationFactor(),
+                    change.replicas().size());
+            if (kept != null) {
+              keptConfigs.add(kept);
+            }
           }
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
         }
@@ -106,6 +116,7 @@ public record AlterPartitionReassignments(
       }
       answers.add(new PartitionResult(change.topic(), change.partition(), result));
     }
+    changes.addAll(0, keptConfigs.stream().map(MetadataChange::put).toList());
     return new ControlDecision<>(changes, new Response(answers));
   }
 

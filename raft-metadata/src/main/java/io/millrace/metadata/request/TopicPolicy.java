@@ -7,7 +7,9 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.protocol.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
@@ -74,12 +76,19 @@ public record TopicPolicy(
     }
   }
 
-  /** A move that leaves as many replicas as are working now may be the repair of a lost broker. */
+  /** A move that leaves as many working replicas as there are now may repair a lost broker. */
   void checkMove(
-      MetadataImage image, String topic, PartitionImage state, IntPredicate working, int replicas)
+      MetadataImage image,
+      String topic,
+      PartitionImage state,
+      IntPredicate working,
+      List<Integer> target)
       throws RejectedException {
     int before = state.replicationFactor();
-    if (replicas >= Math.min(before, state.replicas().stream().filter(working::test).count())) {
+    int replicas = target.size();
+    if (replicas >= before
+        || target.stream().filter(working::test).count()
+            >= state.replicas().stream().filter(working::test).count()) {
       return;
     }
     if (replicas < minReplicas) {
@@ -89,6 +98,17 @@ public record TopicPolicy(
     if (inSync(configs, topic, replicas) < Math.min(minInSync, inSync(configs, topic, before))) {
       throw refusal(tooFewInSync(configs, topic, replicas));
     }
+  }
+
+  /**
+   * The default of {@code min.insync.replicas} falls with the replication factor, which a repair
+   * does not need. Returns the config that keeps the topic's value, or null if it needs none.
+   */
+  @Nullable ConfigRecord configForMove(ConfigsImage configs, String topic, int before, int after) {
+    int kept = Math.min(minInSync, inSync(configs, topic, before));
+    return inSync(configs, topic, after) < Math.min(kept, after)
+        ? new ConfigRecord(ConfigResource.topic(topic), CONFIG, Integer.toString(kept))
+        : null;
   }
 
   /**
@@ -132,12 +152,18 @@ public record TopicPolicy(
   /** Lowering the value to the replicas that are still in sync lets producers write again. */
   private void checkInSync(ConfigsImage before, ConfigsImage after, TopicImage topic, String advice)
       throws RejectedException {
-    int replicas = topic.partitions().stream().mapToInt(TopicPolicy::replicas).min().orElse(1);
-    int left = topic.partitions().stream().mapToInt(one -> one.isr().size()).min().orElse(1);
-    int floor = Math.min(Math.min(minInSync, left), inSync(before, topic.name(), replicas));
-    int next = inSync(after, topic.name(), replicas);
-    if (next < floor) {
-      throw refusal(lowValue(next) + advice);
+    int needed = minInSync;
+    for (PartitionImage one : topic.partitions()) {
+      // A partition whose replicas are all in sync takes writes, however few they are.
+      if (one.isr().size() < one.replicationFactor()) {
+        needed = Math.min(needed, one.isr().size());
+      }
+    }
+    for (PartitionImage one : topic.partitions()) {
+      int next = inSync(after, topic.name(), replicas(one));
+      if (next < Math.min(needed, inSync(before, topic.name(), replicas(one)))) {
+        throw refusal(lowValue(next) + advice);
+      }
     }
   }
 

@@ -133,6 +133,39 @@ class TopicPolicyTest {
   }
 
   @Test
+  void repair_keepsMinInSync_andTheWorkingReplicas() {
+    existing(3, Map.of());
+    image = Images.fenced(image, 3);
+
+    assertRefused(move(Change.move("t", 0, List.of(1, 3))));
+    assertOk(move(Change.move("t", 0, List.of(1, 2))));
+
+    assertThat(image.configs().get(TOPIC, KEY)).isEqualTo("2");
+    assertRefused(alter(set(TOPIC, null)));
+  }
+
+  @Test
+  void moveWithoutAPolicy_setsNoConfig() {
+    policy = policy(1, 1);
+    existing(3, Map.of());
+
+    assertOk(move(Change.move("t", 0, List.of(1, 2))));
+
+    assertThat(image.configs().get(TOPIC, KEY)).isNull();
+  }
+
+  @Test
+  void partitionWithOneReplica_isNoReasonToLowerMinInSyncForTheOthers() {
+    policy = policy(1, 1);
+    existing(3, Map.of());
+    assertOk(grow(2, false));
+    assertOk(move(Change.move("t", 0, List.of(1))));
+    policy = policy(3, 2);
+
+    assertRefused(alter(set(TOPIC, "1")));
+  }
+
+  @Test
   void restoreAndUndelete_bringATopicBackAsItWas() {
     var saved = new NewTopic("t", 9, 1, Map.of(), Map.of(KEY, "1"));
     Uuid id = new Uuid(5, 5);
