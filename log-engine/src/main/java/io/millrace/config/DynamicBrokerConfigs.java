@@ -1,5 +1,6 @@
 package io.millrace.config;
 
+import io.millrace.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +76,57 @@ public final class DynamicBrokerConfigs {
               Double.MAX_VALUE,
               "Bytes that compaction may read and write per second.")
           .usable(1.0, Double.MAX_VALUE);
+
+  @Internal
+  public static final ConfigKey<Long> CLEANER_BUFFER =
+      ConfigKey.bigInteger(
+              "log.cleaner.dedupe.buffer.size",
+              128L << 20,
+              1,
+              Long.MAX_VALUE,
+              "Memory for keys while logs are compacted, for all threads together; allocated as"
+                  + " needed, and as far as the heap has room.")
+          .usable(1L << 20, 16L << 30);
+
+  @Internal
+  public static final ConfigKey<Long> CLEANER_BACKOFF =
+      ConfigKey.bigInteger(
+              "log.cleaner.backoff.ms",
+              15_000,
+              0,
+              Long.MAX_VALUE,
+              "Time until the next check when no log needs compaction.")
+          .usable(1L, Long.MAX_VALUE);
+
+  @Internal
+  public static final ConfigKey<Integer> REPLICA_FETCH_MAX =
+      ConfigKey.integer(
+              "replica.fetch.max.bytes",
+              4 * 1024 * 1024,
+              0,
+              Integer.MAX_VALUE,
+              "Bytes a follower asks for per partition.")
+          .usable(1024, Integer.MAX_VALUE);
+
+  @Internal
+  public static final ConfigKey<Integer> REPLICA_FETCH_RESPONSE_MAX =
+      ConfigKey.integer(
+              "replica.fetch.response.max.bytes",
+              16 * 1024 * 1024,
+              0,
+              Integer.MAX_VALUE,
+              "Bytes a follower asks for in one fetch.")
+          .usable(1024, Integer.MAX_VALUE);
+
+  @Internal
+  public static final ConfigKey<Integer> REPLICA_FETCH_BACKOFF =
+      ConfigKey.integer(
+              "replica.fetch.backoff.ms",
+              100,
+              0,
+              Integer.MAX_VALUE,
+              "How long a follower backs off after a failed fetch.")
+          .usable(1, 600_000);
 
   public static final ConfigKey<Integer> PRODUCER_EXPIRATION_MS =
       ConfigKey.integer(
@@ -177,14 +229,22 @@ public final class DynamicBrokerConfigs {
   private static final List<ConfigKey<?>> ALSO_IN_FILE =
       List.of(
           AUTO_REBALANCE,
+          CLEANER_BACKOFF,
+          CLEANER_BUFFER,
           CLEANER_IO_MAX,
           CLEANER_THREADS,
           CLOCK_HOLD,
           DELETE_GRACE,
           DISK_RESERVE,
           HEAL_AFTER,
-          MAX_CONNECTIONS,ConnectionKeys.PER_IP, ConnectionKeys.OVERRIDES, ConnectionKeys.CREATION_RATE,
+          MAX_CONNECTIONS,
+          ConnectionKeys.PER_IP,
+          ConnectionKeys.OVERRIDES,
+          ConnectionKeys.CREATION_RATE,
           PRODUCER_EXPIRATION_MS,
+          REPLICA_FETCH_BACKOFF,
+          REPLICA_FETCH_MAX,
+          REPLICA_FETCH_RESPONSE_MAX,
           SLOW_DETECTION);
 
   /** The active controller uses these for the whole cluster. */

@@ -16,6 +16,8 @@ import java.util.function.LongSupplier;
  * @param backoffMs {@code log.cleaner.backoff.ms}: how long to wait when there is nothing to clean
  * @param activeThreads how many of the cleaner loops may begin a cleaning; can change at run time
  * @param room the heap that the node can spare for keys now
+ * @param currentBufferBytes {@code dedupeBufferBytes}, or what has replaced it at run time
+ * @param currentBackoffMs {@code backoffMs}, or what has replaced it at run time
  */
 public record CleanerConfig(
     int threads,
@@ -23,7 +25,9 @@ public record CleanerConfig(
     DoubleSupplier ioMaxBytesPerSecond,
     long backoffMs,
     IntSupplier activeThreads,
-    @Internal LongSupplier room) {
+    @Internal LongSupplier room,
+    @Internal LongSupplier currentBufferBytes,
+    @Internal LongSupplier currentBackoffMs) {
 
   public static final CleanerConfig DEFAULT =
       new CleanerConfig(1, 128L << 20, Double.MAX_VALUE, 15_000);
@@ -36,6 +40,25 @@ public record CleanerConfig(
         dedupeBufferBytes,
         "at least 1024 for each of " + threads + " threads");
     LogConfig.require(backoffMs >= 1, "log.cleaner.backoff.ms", backoffMs, "at least 1");
+  }
+
+  /** With a buffer size and a backoff that never change. */
+  public CleanerConfig(
+      int threads,
+      long dedupeBufferBytes,
+      DoubleSupplier ioMaxBytesPerSecond,
+      long backoffMs,
+      IntSupplier activeThreads,
+      LongSupplier room) {
+    this(
+        threads,
+        dedupeBufferBytes,
+        ioMaxBytesPerSecond,
+        backoffMs,
+        activeThreads,
+        room,
+        () -> dedupeBufferBytes,
+        () -> backoffMs);
   }
 
   /** With a buffer that always has its full size. */
@@ -69,19 +92,54 @@ public record CleanerConfig(
   /** The same with another limit of bytes per second. */
   public CleanerConfig withIoMax(DoubleSupplier bytesPerSecond) {
     return new CleanerConfig(
-        threads, dedupeBufferBytes, bytesPerSecond, backoffMs, activeThreads, room);
+        threads,
+        dedupeBufferBytes,
+        bytesPerSecond,
+        backoffMs,
+        activeThreads,
+        room,
+        currentBufferBytes,
+        currentBackoffMs);
   }
 
   /** The same with a number of threads that can change. */
   public CleanerConfig withThreads(IntSupplier active) {
     return new CleanerConfig(
-        threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, active, room);
+        threads,
+        dedupeBufferBytes,
+        ioMaxBytesPerSecond,
+        backoffMs,
+        active,
+        room,
+        currentBufferBytes,
+        currentBackoffMs);
   }
 
   /** The same with a buffer that shrinks when the heap is needed for other things. */
   @Internal
   public CleanerConfig withRoom(LongSupplier bytes) {
     return new CleanerConfig(
-        threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, activeThreads, bytes);
+        threads,
+        dedupeBufferBytes,
+        ioMaxBytesPerSecond,
+        backoffMs,
+        activeThreads,
+        bytes,
+        currentBufferBytes,
+        currentBackoffMs);
+  }
+
+  /** The same with a buffer size and a backoff that can change. */
+  @Internal
+  public CleanerConfig withBufferAndBackoff(LongSupplier bytes, LongSupplier millis) {
+    return new CleanerConfig(
+        threads,
+        dedupeBufferBytes,
+        ioMaxBytesPerSecond,
+        backoffMs,
+        activeThreads,
+        room,
+        bytes,
+        millis);
   }
 }

@@ -40,6 +40,28 @@ final class LogCleanerTest {
   }
 
   @Test
+  void backoff_canBeShortenedWhileTheCleanerWaits() {
+    var backoffMs = new AtomicLong(Long.MAX_VALUE);
+    LogFixture fixture = CompactedLog.open();
+    fixture.configure(
+        ProducerExpiration.DEFAULT,
+        fixture.managerConfig.cleaner().withBufferAndBackoff(() -> 1 << 20, backoffMs::get),
+        0);
+    fixture.reopen();
+    put(fixture, "k", "v");
+    seal(fixture);
+    fixture.clock.advanceMillis(15_000);
+    clean(fixture);
+    assertThat(fixture.manager.cleanerStats().cleanings()).isZero();
+
+    backoffMs.set(100);
+    fixture.clock.advanceMillis(15_000);
+    clean(fixture);
+
+    assertThat(fixture.manager.cleanerStats().cleanings()).isPositive();
+  }
+
+  @Test
   void progress_survivesARestart() {
     // given
     LogFixture fixture = forty();

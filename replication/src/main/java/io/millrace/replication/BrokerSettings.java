@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.metadata.image.ConfigResource;
@@ -31,6 +32,13 @@ public final class BrokerSettings {
   public <T> T get(ConfigKey<T> key) {
     String set = find(image.get(), nodeId, key);
     return value(key, set != null ? set : file.get(key.name()));
+  }
+
+  /** What was set at run time, or else the value with which the broker has started. */
+  @Internal
+  public <T> T getOr(ConfigKey<T> key, T atStart) {
+    String set = find(image.get(), nodeId, key);
+    return set == null ? atStart : value(key, set);
   }
 
   /** What was set for a broker or for all, in this image. */

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.replication.follower.CopyLimit;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
@@ -12,6 +13,7 @@ import io.millrace.replication.follower.ReplicaFetcher;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * The fetchers of this broker: for each leader that it follows, one for each purpose. Those that
@@ -28,6 +30,7 @@ final class FetcherPool {
   private final EventLoop loop;
   private final FetcherSource connections;
   private final FetcherConfig config;
+  private final Supplier<MetadataImage> image;
   private final ReplicationThrottle throttle;
   private final ClientActivity clients;
   private final Clock clock;
@@ -46,6 +49,7 @@ final class FetcherPool {
     this.throttle = context.followerThrottle();
     this.clients = context.clients();
     this.clock = context.clock();
+    this.image = context.image();
     ReplicationConfig replication = context.config();
     this.config =
         new FetcherConfig(
@@ -75,7 +79,7 @@ final class FetcherPool {
         leaderId,
         connections.loopFor(leaderId),
         connections.connect(leaderId),
-        config,
+        new CurrentFetcherConfig(config, image),
         limitFor(source.purpose()));
   }
 

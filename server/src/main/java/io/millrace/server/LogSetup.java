@@ -6,6 +6,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.log.CleanerConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
@@ -103,6 +104,7 @@ final class LogSetup {
       BrokerSettings changeable,
       HeapBudgets budgets) {
     LogManagerConfig defaults = LogManagerConfig.DEFAULT;
+    CleanerConfig cleaner = config.storage().cleaner();
     return new LogManagerConfig(
         settings.nodeLogConfig(),
         memory.tailsPerDisk(),
@@ -112,9 +114,12 @@ final class LogSetup {
             budgets.of(HeapShare.PRODUCERS)),
         config.storage().retentionCheckIntervalMs(),
         defaults.checkpointIntervalMs(),
-        config
-            .storage()
-            .cleaner()
+        cleaner
+            .withBufferAndBackoff(
+                () ->
+                    changeable.getOr(
+                        DynamicBrokerConfigs.CLEANER_BUFFER, cleaner.dedupeBufferBytes()),
+                () -> changeable.get(DynamicBrokerConfigs.CLEANER_BACKOFF))
             .withRoom(() -> memory.cleaner(budgets.of(HeapShare.TOTAL).used()))
             .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),

@@ -17,37 +17,36 @@ final class CleanerBudget {
 
   private final CleanerConfig config;
   private final Clock clock;
-  private final AtomicLong memoryLeft;
+  private final AtomicLong memoryUsed = new AtomicLong();
   private final AtomicLong freeAtNanos;
   private volatile double lastRate;
 
   CleanerBudget(CleanerConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
-    this.memoryLeft = new AtomicLong(config.dedupeBufferBytes());
     this.freeAtNanos = new AtomicLong(clock.monotonicNanos());
   }
 
   /** What one cleaning may hold at most. */
   long memoryPerCleaning() {
-    long bytes = Math.min(config.dedupeBufferBytes(), config.room().getAsLong());
+    long bytes = Math.min(config.currentBufferBytes().getAsLong(), config.room().getAsLong());
     return Math.max(MIN_MEMORY, bytes / Math.max(1, config.activeThreads().getAsInt()));
   }
 
   boolean takeMemory(long bytes) {
     while (true) {
-      long left = memoryLeft.get();
-      if (left < bytes) {
+      long used = memoryUsed.get();
+      if (bytes > config.currentBufferBytes().getAsLong() - used) {
         return false;
       }
-      if (memoryLeft.compareAndSet(left, left - bytes)) {
+      if (memoryUsed.compareAndSet(used, used + bytes)) {
         return true;
       }
     }
   }
 
   void giveMemoryBack(long bytes) {
-    memoryLeft.addAndGet(bytes);
+    memoryUsed.addAndGet(-bytes);
   }
 
   /** How long to pause after some bytes were read or written. */

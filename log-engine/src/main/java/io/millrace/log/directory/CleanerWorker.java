@@ -175,7 +175,7 @@ final class CleanerWorker {
     long keys = Math.max(0, end - input.firstDirty());
     long memory = LatestOffsets.bytesFor(cleaner.budget.memoryPerCleaning(), keys);
     if (!cleaner.budget.takeMemory(memory)) {
-      loop.schedule(() -> toCleaner(() -> begin(choice, remembered)), cleaner.backoffNanos);
+      loop.schedule(() -> toCleaner(() -> begin(choice, remembered)), cleaner.nextPauseNanos(0));
       return;
     }
     LogConfig config = input.config();

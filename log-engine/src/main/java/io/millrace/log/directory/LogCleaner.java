@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +25,9 @@ final class LogCleaner {
 
   private static final long RETRY_NANOS = 1_000_000;
 
+  /** A longer backoff is divided into pauses, so that a new value applies soon. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private final EventLoop appendLoop;
   private final List<CleanerWorker> workers = new CopyOnWriteArrayList<>();
   private final List<EventLoop> cleanerLoops;
@@ -31,7 +35,7 @@ final class LogCleaner {
   final LogHost host;
   final CleanerBudget budget;
   final Clock clock;
-  final long backoffNanos;
+  private final LongSupplier backoffMs;
   final Supplier<Collection<SegmentedLog>> logs;
   private volatile boolean stopped;
 
@@ -48,7 +52,7 @@ final class LogCleaner {
     this.clock = clock;
     this.host = host;
     this.logs = logs;
-    this.backoffNanos = TimeUnit.MILLISECONDS.toNanos(config.backoffMs());
+    this.backoffMs = config.currentBackoffMs();
     this.cleanerLoops = cleanerLoops;
     this.activeThreads = config.activeThreads();
   }
@@ -123,13 +127,27 @@ final class LogCleaner {
   }
 
   void afterBackoff(Runnable task) {
+    afterBackoff(task, 0);
+  }
+
+  private void afterBackoff(Runnable task, long waitedNanos) {
+    long pause = nextPauseNanos(waitedNanos);
+    if (pause <= 0) {
+      task.run();
+      return;
+    }
     appendLoop.schedule(
         () -> {
           if (!stopped) {
-            task.run();
+            afterBackoff(task, waitedNanos + pause);
           }
         },
-        backoffNanos);
+        pause);
+  }
+
+  long nextPauseNanos(long waitedNanos) {
+    return Math.min(
+        MAX_PAUSE_NANOS, TimeUnit.MILLISECONDS.toNanos(backoffMs.getAsLong()) - waitedNanos);
   }
 
   CleanerStats stats() {

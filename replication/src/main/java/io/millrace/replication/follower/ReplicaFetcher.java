@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.Inbox;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +100,7 @@ public final class ReplicaFetcher {
   private final int leaderId;
   private final EventLoop loop;
   private final LeaderEndpoint endpoint;
-  private final FetcherConfig config;
+  private final Supplier<FetcherConfig> config;
   private final CopyLimit limit;
 
   /**
@@ -131,6 +133,17 @@ public final class ReplicaFetcher {
       EventLoop loop,
       LeaderEndpoint endpoint,
       FetcherConfig config,
+      CopyLimit limit) {
+    this(leaderId, loop, endpoint, () -> config, limit);
+  }
+
+  /** With limits that can change between fetches. */
+  @Internal
+  public ReplicaFetcher(
+      int leaderId,
+      EventLoop loop,
+      LeaderEndpoint endpoint,
+      Supplier<FetcherConfig> config,
       CopyLimit limit) {
     this.leaderId = leaderId;
     this.loop = loop;
@@ -286,7 +299,7 @@ public final class ReplicaFetcher {
       return;
     }
     FetchRequest.Builder builder =
-        FetchRequest.builder().minBytes(group == idle ? 1 : config.minBytes());
+        FetchRequest.builder().minBytes(group == idle ? 1 : config.get().minBytes());
     group.inSession = group == idle || gainsFromSession(asked);
     FetchRequest request =
         complete(builder, group.inSession ? group.session.prepare(builder, asked) : asked);
@@ -306,7 +319,7 @@ public final class ReplicaFetcher {
   private boolean gainsFromSession(List<FetchLane> asked) {
     return asked.size() > MAX_PARTITIONS_WITHOUT_SESSION
         && limit == CopyLimit.NONE
-        && config.minBytes() <= 1;
+        && config.get().minBytes() <= 1;
   }
 
   private void sendAfter(long nanos) {
@@ -324,21 +337,21 @@ public final class ReplicaFetcher {
 
   private FetchRequest complete(FetchRequest.Builder request, List<FetchLane> lanes) {
     Map<Uuid, List<FetchPartition>> byTopic = new LinkedHashMap<>();
-    int maxBytes = config.responseMaxBytes();
+    FetcherConfig now = config.get();
+    int maxBytes = now.responseMaxBytes();
     for (FetchLane lane : lanes) {
       maxBytes = Math.min(maxBytes, limit.bytesPerFetch(lane.target.id()));
       byTopic
           .computeIfAbsent(lane.target.id().topicId(), id -> new ArrayList<>())
-          .add(lane.toRequest(config.partitionMaxBytes()));
+          .add(lane.toRequest(now.partitionMaxBytes()));
     }
     List<FetchTopic> topics = new ArrayList<>(byTopic.size());
     byTopic.forEach(
         (id, partitions) ->
             topics.add(FetchTopic.builder().topicId(id).partitions(partitions).build()));
     return request
-        .replicaState(
-            new FetchRequest.ReplicaState(config.nodeId(), config.brokerEpoch().getAsLong()))
-        .maxWaitMs(config.maxWaitMs())
+        .replicaState(new FetchRequest.ReplicaState(now.nodeId(), now.brokerEpoch().getAsLong()))
+        .maxWaitMs(now.maxWaitMs())
         .maxBytes(maxBytes)
         .topics(topics)
         .build();
@@ -580,6 +593,6 @@ public final class ReplicaFetcher {
   }
 
   private long backoffNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(config.backoffMs());
+    return TimeUnit.MILLISECONDS.toNanos(config.get().backoffMs());
   }
 }

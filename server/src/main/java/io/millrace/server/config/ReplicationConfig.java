@@ -33,14 +33,6 @@ public record ReplicationConfig(
               Long.MAX_VALUE,
               "A follower that has not caught up for this long leaves the in-sync replicas.")
           .usable(100L, Long.MAX_VALUE);
-  static final ConfigKey<Integer> FETCH_MAX =
-      ConfigKey.integer(
-              "replica.fetch.max.bytes",
-              4 * 1024 * 1024,
-              0,
-              Integer.MAX_VALUE,
-              "Bytes a follower asks for per partition.")
-          .usable(1024, Integer.MAX_VALUE);
   static final ConfigKey<Integer> FETCH_MIN =
       ConfigKey.integer(
           "replica.fetch.min.bytes",
@@ -56,22 +48,6 @@ public record ReplicationConfig(
               Integer.MAX_VALUE,
               "Longest time a leader keeps a follower's fetch waiting.")
           .usable(1, 60_000);
-  static final ConfigKey<Integer> FETCH_RESPONSE_MAX =
-      ConfigKey.integer(
-              "replica.fetch.response.max.bytes",
-              16 * 1024 * 1024,
-              0,
-              Integer.MAX_VALUE,
-              "Bytes a follower asks for in one fetch.")
-          .usable(1024, Integer.MAX_VALUE);
-  static final ConfigKey<Integer> FETCH_BACKOFF =
-      ConfigKey.integer(
-              "replica.fetch.backoff.ms",
-              100,
-              0,
-              Integer.MAX_VALUE,
-              "How long a follower backs off after a failed fetch.")
-          .usable(1, 600_000);
   static final ConfigKey<Integer> REQUEST_TIMEOUT =
       ConfigKey.integer(
               "replica.socket.timeout.ms",
@@ -100,11 +76,11 @@ public record ReplicationConfig(
   static List<ConfigKey<?>> keys() {
     return List.of(
         LAG_TIME,
-        FETCH_MAX,
+        DynamicBrokerConfigs.REPLICA_FETCH_MAX,
         FETCH_MIN,
         FETCH_WAIT,
-        FETCH_RESPONSE_MAX,
-        FETCH_BACKOFF,
+        DynamicBrokerConfigs.REPLICA_FETCH_RESPONSE_MAX,
+        DynamicBrokerConfigs.REPLICA_FETCH_BACKOFF,
         REQUEST_TIMEOUT,
         AUTO_LEADER_REBALANCE,
         REBALANCE_CHECK,
@@ -126,9 +102,11 @@ public record ReplicationConfig(
         values.get(LAG_TIME),
         new Fetch(
             new FetchSizes(
-                values.get(FETCH_MIN), values.get(FETCH_MAX), values.get(FETCH_RESPONSE_MAX)),
+                values.get(FETCH_MIN),
+                values.get(DynamicBrokerConfigs.REPLICA_FETCH_MAX),
+                values.get(DynamicBrokerConfigs.REPLICA_FETCH_RESPONSE_MAX)),
             values.get(FETCH_WAIT),
-            values.get(FETCH_BACKOFF),
+            values.get(DynamicBrokerConfigs.REPLICA_FETCH_BACKOFF),
             Duration.ofMillis(values.get(REQUEST_TIMEOUT))),
         new Leadership(
             values.get(AUTO_LEADER_REBALANCE)

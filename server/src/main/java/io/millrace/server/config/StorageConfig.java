@@ -66,23 +66,6 @@ public record StorageConfig(
           true,
           "Compacts topics with cleanup.policy=compact. If false, their logs keep growing.");
   static final ConfigKey<Integer> CLEANER_THREADS = DynamicBrokerConfigs.CLEANER_THREADS;
-  static final ConfigKey<Long> CLEANER_DEDUPE_BUFFER =
-      ConfigKey.bigInteger(
-              "log.cleaner.dedupe.buffer.size",
-              128L << 20,
-              1,
-              Long.MAX_VALUE,
-              "Memory for keys while logs are compacted, for all threads together; allocated as"
-                  + " needed, and as far as the heap has room.")
-          .usable(MIN_BUFFER_PER_THREAD, 16L << 30);
-  static final ConfigKey<Long> CLEANER_BACKOFF =
-      ConfigKey.bigInteger(
-              "log.cleaner.backoff.ms",
-              15_000,
-              0,
-              Long.MAX_VALUE,
-              "Time until the next check when no log needs compaction.")
-          .usable(1L, Long.MAX_VALUE);
 
   static final ConfigKey<Long> SCRUB_IO_MAX =
       ConfigKey.bigInteger(
@@ -125,9 +108,9 @@ public record StorageConfig(
         PRODUCER_EXPIRATION_CHECK,
         CLEANER_ENABLE,
         CLEANER_THREADS,
-        CLEANER_DEDUPE_BUFFER,
+        DynamicBrokerConfigs.CLEANER_BUFFER,
         DynamicBrokerConfigs.CLEANER_IO_MAX,
-        CLEANER_BACKOFF,
+        DynamicBrokerConfigs.CLEANER_BACKOFF,
         SCRUB_IO_MAX,
         DynamicBrokerConfigs.DISK_RESERVE,
         JOURNAL_BYTES,
@@ -198,8 +181,8 @@ public record StorageConfig(
 
   private static CleanerConfig cleaner(ConfigValues values) {
     int threads = Math.max(1, values.get(CLEANER_THREADS));
-    long wanted = values.get(CLEANER_DEDUPE_BUFFER);
-    if (!values.isGiven(CLEANER_DEDUPE_BUFFER)) {
+    long wanted = values.get(DynamicBrokerConfigs.CLEANER_BUFFER);
+    if (!values.isGiven(DynamicBrokerConfigs.CLEANER_BUFFER)) {
       // The default would be the whole heap of a small container.
       wanted = Math.min(wanted, MemoryShare.CLEANER.bytes());
     }
@@ -208,6 +191,6 @@ public record StorageConfig(
         threads,
         buffer,
         values.get(DynamicBrokerConfigs.CLEANER_IO_MAX),
-        values.get(CLEANER_BACKOFF));
+        values.get(DynamicBrokerConfigs.CLEANER_BACKOFF));
   }
 }
