@@ -59,6 +59,13 @@ public interface ParsedSchema {
    */
   byte[] encode(String json);
 
+  /**
+   * JSON with the fields of this schema, for a person to fill in. Protobuf uses the first message.
+   */
+  default Optional<String> sample() {
+    return Optional.empty();
+  }
+
   /** Like {@link #encode(String)}, for the Protobuf message with this full or short name. */
   default byte[] encode(String json, String message) {
     throw new InvalidPayloadException(

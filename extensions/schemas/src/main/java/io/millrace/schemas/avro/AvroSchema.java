@@ -147,6 +147,11 @@ public final class AvroSchema implements ParsedSchema {
   }
 
   @Override
+  public Optional<String> sample() {
+    return new AvroSample().of(schema).flatMap(JsonText::indented);
+  }
+
+  @Override
   public String decode(ByteBuffer payload) {
     return AvroDecoder.decode(schema, AvroPayloads.toBinary(schema, payload));
   }

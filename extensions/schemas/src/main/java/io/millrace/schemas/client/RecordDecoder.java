@@ -1,5 +1,6 @@
 package io.millrace.schemas.client;
 
+import io.millrace.api.Internal;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.concurrent.Clock;
 import io.millrace.schemas.InvalidPayloadException;
@@ -36,9 +37,7 @@ public final class RecordDecoder {
 
   public DecodedRecord decode(ConsumerRecord<byte[], byte[]> record) {
     return new DecodedRecord(
-        record,
-        decode(record, RecordPart.KEY, record.key()),
-        decode(record, RecordPart.VALUE, record.value()));
+        record, decode(record, RecordPart.KEY), decode(record, RecordPart.VALUE));
   }
 
   /** Not null once the registry has failed or refused the login. It is then not asked again. */
@@ -46,8 +45,10 @@ public final class RecordDecoder {
     return outage;
   }
 
-  private @Nullable Decoded decode(
-      ConsumerRecord<?, ?> record, RecordPart part, byte @Nullable [] data) {
+  /** Null if this part of the record names no schema. */
+  @Internal
+  public @Nullable Decoded decode(ConsumerRecord<byte[], byte[]> record, RecordPart part) {
+    byte[] data = part.of(record);
     Framed framed = data == null ? null : Framed.read(part, record.headers(), data);
     if (framed == null) {
       return null;

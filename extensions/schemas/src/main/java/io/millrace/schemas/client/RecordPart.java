@@ -1,5 +1,9 @@
 package io.millrace.schemas.client;
 
+import io.millrace.api.Internal;
+import io.millrace.client.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
 /** The key and the value of a record each have a schema of their own. */
 public enum RecordPart {
   KEY,
@@ -13,6 +17,12 @@ public enum RecordPart {
   /** The name of the header that can hold the schema's id. */
   public String header() {
     return this == KEY ? "__key_schema_id" : "__value_schema_id";
+  }
+
+  /** This part of a record. */
+  @Internal
+  public byte @Nullable [] of(ConsumerRecord<byte[], byte[]> record) {
+    return this == KEY ? record.key() : record.value();
   }
 
   @Override

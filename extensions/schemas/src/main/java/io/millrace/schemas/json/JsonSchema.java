@@ -89,6 +89,11 @@ public final class JsonSchema implements ParsedSchema {
         : List.of(Incompatibility.ofTypes(this, writer));
   }
 
+  @Override
+  public Optional<String> sample() {
+    return new JsonSample().of(new Subschema(root, index)).flatMap(JsonText::indented);
+  }
+
   /** Does not validate, because most clients write without validating. */
   @Override
   public String decode(ByteBuffer payload) {

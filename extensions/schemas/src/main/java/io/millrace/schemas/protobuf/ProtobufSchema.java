@@ -4,6 +4,7 @@ import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Message;
+import io.millrace.api.Internal;
 import io.millrace.schemas.Incompatibility;
 import io.millrace.schemas.InvalidPayloadException;
 import io.millrace.schemas.InvalidSchemaException;
@@ -107,6 +108,32 @@ public final class ProtobufSchema implements ParsedSchema {
         .toByteArray();
   }
 
+  /** The files that a source imports, except those that are built in. */
+  @Internal
+  public static List<String> importsOf(String source) {
+    try {
+      return ProtoSource.read(source).getDependencyList().stream()
+          .filter(name -> BuiltInImports.find(name) == null)
+          .toList();
+    } catch (RuntimeException e) {
+      throw new InvalidSchemaException(e);
+    }
+  }
+
+  /** The messages of this file. Nested messages come last. */
+  @Internal
+  public List<MessageType> messageTypes() {
+    return ProtoFile.messages(descriptor()).stream()
+        .map(type -> new MessageType(type, converter))
+        .toList();
+  }
+
+  /** Like {@link #messageOf}. */
+  @Internal
+  public MessageType messageTypeOf(ByteBuffer payload) {
+    return new MessageType(messageOf(payload), converter);
+  }
+
   ProtoFile file() {
     return file;
   }
@@ -170,6 +197,11 @@ public final class ProtobufSchema implements ParsedSchema {
     return writer instanceof ProtobufSchema other
         ? ProtobufComparison.compare(descriptor(), other.descriptor())
         : List.of(Incompatibility.ofTypes(this, writer));
+  }
+
+  @Override
+  public Optional<String> sample() {
+    return messageTypes().stream().findFirst().flatMap(MessageType::sample);
   }
 
   @Override

@@ -20,10 +20,12 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.api.Internal;
 import io.millrace.schemas.InvalidPayloadException;
 import io.millrace.schemas.InvalidSchemaException;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Reads and prints JSON. Numbers keep all their digits. */
@@ -94,6 +96,18 @@ public final class JsonText {
   /** Indents a schema, unless that makes it too long. */
   public static String pretty(String schema) {
     return print(PRETTY, schema);
+  }
+
+  /** Indents a value; empty if the text would be too long. */
+  @Internal
+  public static Optional<String> indented(JsonNode value) {
+    BoundedWriter out = new BoundedWriter();
+    try {
+      PRETTY.writeValue(out, value);
+      return Optional.of(out.toString());
+    } catch (IOException | LimitException tooLong) {
+      return Optional.empty();
+    }
   }
 
   private static String print(ObjectWriter writer, String schema) {
