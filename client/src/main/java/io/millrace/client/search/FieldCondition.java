@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * matches.
  */
 public final class FieldCondition {
-  private static final int MAX_LENGTH = 256;
+  static final int MAX_LENGTH = 256;
   private static final Pattern SYNTAX =
       Pattern.compile("(?:\\$?\\.)?([^=!<>~\\[]+)(==?|!=|<=?|>=?|~)(.*)", Pattern.DOTALL);
   private static final Pattern NUMBER =
@@ -29,7 +29,7 @@ public final class FieldCondition {
   private static final Pattern FOREIGN_OPERATOR = Pattern.compile("[^=!<>~]+(=>|=~|<>|[=!]==)");
 
   /** Records choose their field names, so the parser must not keep them. */
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
 
   private final String path;
@@ -72,6 +72,10 @@ public final class FieldCondition {
               + "', expected a path without array indexes, one of = != < <= > >= ~ and a value, such as customer.city=Bern");
     }
     return new FieldCondition(parts.group(1).strip(), parts.group(2), parts.group(3).strip());
+  }
+
+  String path() {
+    return path;
   }
 
   boolean isMetBy(byte @Nullable [] document) {

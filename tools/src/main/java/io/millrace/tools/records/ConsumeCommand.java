@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Option;
       "  millrace consume orders --from-time 2026-11-22T08:00:00Z --exit-at-end --json",
       "  millrace consume orders --from-time 15m",
       "  millrace consume orders --from-beginning --decode",
+      "  millrace consume word-counts --exit-at-end --print-key --value-format long",
+      "  millrace consume shipments --exit-at-end --proto shipment.proto --value-message Shipment",
       "  millrace consume orders refunds --from-time 2h --until-time 1h --grep customer-42",
       "  millrace consume orders --exit-at-end --field customer.city=Bern --field 'total>100'",
       "  millrace consume --pattern 'orders-.*' --format '%%t [%%p] %%o %%k: %%s\\n'",
@@ -54,6 +57,7 @@ import picocli.CommandLine.Option;
     })
 public final class ConsumeCommand implements Callable<Integer> {
 
+  private static final String OFFSET_RESET = "auto.offset.reset";
   private static final Duration POLL = Duration.ofMillis(200);
 
   /** After this time without a record, the command tells the user that it is waiting. */
@@ -114,12 +118,16 @@ public final class ConsumeCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     topics.check();
     format.prepare(console.json());
-    range.prepare(console);
+    range.prepare(console, group != null);
+    if ("earliest".equalsIgnoreCase(consumerProperties.get(OFFSET_RESET))) {
+      range.preferBeginning();
+    }
     filter = search.filter();
     checkFlags();
     decoding.prepare(cluster, consumerProperties);
     var properties = cluster.properties();
     consumerProperties.forEach(properties::setProperty);
+    warnOfIgnoredOptions(properties);
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
     String autoCommit = properties.getProperty("enable.auto.commit", "true").strip();
     boolean commits = !autoCommit.equalsIgnoreCase("false");
@@ -151,6 +159,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
     } finally {
       out.flush();
+      search.warnings().forEach(warning -> Warnings.print(console, warning));
       signal.done();
     }
     return ExitCode.OK;
@@ -166,7 +175,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     ScanEnd end = range.end(cluster, consumer, chosen);
     if (member == null) {
       consumer.assign(chosen);
-      range.seek(cluster, consumer, chosen);
+      range.seek(cluster, consumer, chosen, end, console);
       if (range.readsOnlyNewRecords()) {
         console.hint("Waiting for new records. Use --from-beginning to read existing ones.");
         toldToWait = true;
@@ -183,6 +192,43 @@ public final class ConsumeCommand implements Callable<Integer> {
     } finally {
       printed.commit();
     }
+  }
+
+  private void warnOfIgnoredOptions(Properties settings) {
+    format.warnings(console.json()).forEach(warning -> Warnings.print(console, warning));
+    if (decoding.hasKeyFormat() && !format.printsKeys(console.json()) && !search.coversKeys()) {
+      Warnings.print(console, "the format of keys has no effect without --print-key");
+    }
+    if (group == null && settings.containsKey("group.id")) {
+      Warnings.print(console, "the setting group.id has no effect; to join a group, use --group");
+    }
+    if (group == null
+        && range.readsOnlyNewRecords()
+        && !settings.getProperty(OFFSET_RESET, "latest").strip().matches("(?i)latest|none")) {
+      Warnings.print(
+          console,
+          OFFSET_RESET
+              + " does not choose the start without --group; use --from-beginning or --from-time");
+    }
+  }
+
+  /** An export or a search that a timeout has cut short must not pass for complete. */
+  private void reportUnread(ScanEnd end, long idleMs) {
+    long unread = end.remaining().orElse(0);
+    if (unread == 0) {
+      return;
+    }
+    String problem =
+        "no record arrived for "
+            + idleMs
+            + " ms, so "
+            + unread
+            + " offsets before the end were not read";
+    if (idleTimeoutMs == null) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE, problem, "Check the cluster, or raise --timeout-ms.");
+    }
+    Warnings.print(console, problem);
   }
 
   private void checkFlags() {
@@ -288,6 +334,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
       long idleNanos = System.nanoTime() - lastRecordNanos;
       if (idleMs != null && idleNanos > idleMs * 1_000_000) {
+        reportUnread(end, idleMs);
         return;
       }
       if (!toldToWait && idleNanos > WAITING_NANOS) {

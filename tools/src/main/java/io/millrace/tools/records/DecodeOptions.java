@@ -4,23 +4,27 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.concurrent.Clock;
 import io.millrace.schemas.client.Decoded;
 import io.millrace.schemas.client.DecodedRecord;
+import io.millrace.schemas.client.Formatted;
 import io.millrace.schemas.client.RecordDecoder;
 import io.millrace.schemas.client.RecordPart;
 import io.millrace.schemas.client.RegistryException;
+import io.millrace.schemas.format.RecordFormats;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.schemas.RegistryOption;
+import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lets {@code consume} print and search records that have a schema as JSON. */
+/** Lets {@code consume} print and search binary records as text. */
 final class DecodeOptions {
   private static final int MAX_WARNINGS = 20;
 
   @Mixin private RegistryOption registry;
+  @Mixin private FormatOptions formatOptions;
 
   @Option(
       names = "--decode",
@@ -29,9 +33,11 @@ final class DecodeOptions {
   private boolean decodes;
 
   private @Nullable RecordDecoder decoder;
+  private RecordFormats formats = new RecordFormats(Map.of());
   private long failures;
 
-  void prepare(ClusterOptions cluster, Map<String, String> settings) {
+  void prepare(ClusterOptions cluster, Map<String, String> settings) throws IOException {
+    formats = formatOptions.read();
     if (decodes) {
       decoder = new RecordDecoder(registry.client(cluster, settings), Clock.system());
     } else if (registry.isGiven()) {
@@ -39,36 +45,45 @@ final class DecodeOptions {
     }
   }
 
+  boolean hasKeyFormat() {
+    return formats.byPart().containsKey(RecordPart.KEY);
+  }
+
   /**
    * Fails if the registry does, because a search would miss records, and a group would skip them.
    */
   ConsumerRecord<byte[], byte[]> readable(ConsumerRecord<byte[], byte[]> record, Console console) {
-    if (decoder == null) {
+    if (decoder == null && formats.byPart().isEmpty()) {
       return record;
     }
-    DecodedRecord decoded = decoder.decode(record);
-    RegistryException outage = decoder.outage();
+    DecodedRecord decoded = formats.decode(record, decoder);
+    RegistryException outage = decoder == null ? null : decoder.outage();
     if (outage != null) {
       throw outage;
     }
-    warn(console, record, RecordPart.KEY, decoded.key());
-    warn(console, record, RecordPart.VALUE, decoded.value());
+    for (RecordPart part : RecordPart.values()) {
+      String problem = problem(decoded, part);
+      if (problem != null && ++failures <= MAX_WARNINGS) {
+        Warnings.print(
+            console,
+            "the %s at offset %d of %s %s%s"
+                .formatted(
+                    part,
+                    record.offset(),
+                    record.topicPartition(),
+                    problem,
+                    failures == MAX_WARNINGS ? " (further warnings are left out)" : ""));
+      }
+    }
     return decoded.readable();
   }
 
-  private void warn(
-      Console console, ConsumerRecord<?, ?> record, RecordPart part, @Nullable Decoded result) {
-    if (result != null && result.problem() != null && ++failures <= MAX_WARNINGS) {
-      console
-          .err()
-          .println(
-              "millrace: warning: the %s at offset %d of %s stays raw: %s%s"
-                  .formatted(
-                      part,
-                      record.offset(),
-                      record.topicPartition(),
-                      result.problem(),
-                      failures == MAX_WARNINGS ? " (further warnings are left out)" : ""));
+  private static @Nullable String problem(DecodedRecord record, RecordPart part) {
+    Formatted formatted = record.formatted().get(part);
+    if (formatted != null && formatted.problem() != null) {
+      return (formatted.text() == null ? "stays raw: " : "is incomplete: ") + formatted.problem();
     }
+    Decoded decoded = part == RecordPart.KEY ? record.key() : record.value();
+    return decoded == null || decoded.problem() == null ? null : "stays raw: " + decoded.problem();
   }
 }

@@ -9,7 +9,9 @@ import io.millrace.tools.output.TerminalSafeWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -101,6 +103,26 @@ public final class LineFormat {
       }
       format = new FormatString(formatText, this::shown);
     }
+  }
+
+  boolean printsKeys(boolean asJson) {
+    return asJson || printKey || (formatText != null && formatText.contains("%k"));
+  }
+
+  /** Names the options that the other options leave without effect. */
+  List<String> warnings(boolean asJson) {
+    List<String> warnings = new ArrayList<>();
+    boolean hasParts = printKey || printPartition || printOffset || printTimestamp || printHeaders;
+    boolean isPlain = !asJson && format == null;
+    if (!separator.equals("\t") && !(isPlain && hasParts)) {
+      warnings.add(
+          "--key-separator has no effect "
+              + (isPlain ? "without --print-key" : "with --json or --format"));
+    }
+    if (!printValue && !isPlain) {
+      warnings.add("print.value=false has no effect with --json or --format");
+    }
+    return warnings;
   }
 
   /** Writes a record. Keys and values are written as they are, except to a terminal. */

@@ -7,13 +7,12 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TimeArgument;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options that say where reading starts and ends. */
 final class RangeOptions {
@@ -28,7 +27,8 @@ final class RangeOptions {
   @Option(
       names = {"-o", "--offset"},
       paramLabel = "N|earliest|latest",
-      description = "Offset to start at in each partition. -N starts with the last N records.")
+      description =
+          "Offset to start at in each partition. -N starts with the last N records of each partition.")
   private @Nullable String offset;
 
   @Option(
@@ -41,7 +41,7 @@ final class RangeOptions {
   @Option(
       names = {"-e", "--exit-at-end"},
       description =
-          "Exit at the current end of the topic instead of waiting for new records. In a group, at the end of the partitions that this consumer has.")
+          "Exit at the current end of the topic instead of waiting for new records. Starts at the beginning unless another start or a group is given. In a group, exits at the end of the partitions that this consumer has.")
   private boolean exitAtEnd;
 
   @Option(
@@ -51,14 +51,11 @@ final class RangeOptions {
           "End each partition before its first record at or after this time, then exit. Starts at the beginning unless another start is given.")
   private @Nullable String untilTime;
 
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command;
-
   private @Nullable Long fromMillis;
   private @Nullable Long untilMillis;
 
   /** Checks the options, and says how the times were understood. */
-  void prepare(Console console) {
+  void prepare(Console console, boolean inGroup) {
     if ((fromBeginning ? 1 : 0) + (offset != null ? 1 : 0) + (fromTime != null ? 1 : 0) > 1) {
       throw CommandFailure.usage("--from-beginning, --offset and --from-time cannot be combined");
     }
@@ -67,10 +64,15 @@ final class RangeOptions {
     if (fromMillis != null && untilMillis != null && untilMillis < fromMillis) {
       throw CommandFailure.usage("--until-time is before --from-time");
     }
-    fromBeginning |=
-        (untilTime != null
-                || (exitAtEnd && command.commandLine().getParseResult().hasMatchedOption("--grep")))
-            && !hasPosition();
+    // From the end to the end, there would be nothing to read.
+    if (untilTime != null || (exitAtEnd && !inGroup)) {
+      preferBeginning();
+    }
+  }
+
+  /** Starts at the beginning, unless another start is given. */
+  void preferBeginning() {
+    fromBeginning |= !hasPosition();
   }
 
   private static @Nullable Long time(String flag, @Nullable String text, Console console) {
@@ -104,33 +106,54 @@ final class RangeOptions {
   }
 
   void seek(
-      ClusterOptions cluster, Consumer<byte[], byte[]> consumer, List<TopicPartition> assigned) {
+      ClusterOptions cluster,
+      Consumer<byte[], byte[]> consumer,
+      List<TopicPartition> assigned,
+      ScanEnd end,
+      Console console) {
     if (fromBeginning || (offset != null && EARLIEST.contains(offset))) {
       consumer.seekToBeginning(assigned);
     } else if (fromMillis != null) {
       consumer.seekToTimestamp(assigned, fromMillis);
     } else if (offset == null || LATEST.contains(offset)) {
       consumer.seekToEnd(assigned);
+    } else if (offset.startsWith("-")) {
+      long count = -Math.max(-Long.MAX_VALUE, parseOffset(offset));
+      LastRecords.seek(
+          consumer,
+          cluster.await(consumer.beginningOffsets(assigned)),
+          end.offsets(),
+          count,
+          Duration.ofMillis(cluster.timeoutMs()));
     } else {
-      seekToOffset(cluster, consumer, assigned, parseOffset(offset));
+      seekToOffset(cluster, consumer, assigned, parseOffset(offset), console);
     }
   }
 
+  /**
+   * From a deleted offset, the consumer itself would jump to the end and skip the stored records.
+   */
   private static void seekToOffset(
       ClusterOptions cluster,
       Consumer<byte[], byte[]> consumer,
       List<TopicPartition> assigned,
-      long wanted) {
-    if (wanted >= 0) {
-      assigned.forEach(partition -> consumer.seek(partition, wanted));
-      return;
-    }
+      long wanted,
+      Console console) {
     Map<TopicPartition, Long> starts = cluster.await(consumer.beginningOffsets(assigned));
     Map<TopicPartition, Long> ends = cluster.await(consumer.endOffsets(assigned));
     for (TopicPartition partition : assigned) {
-      consumer.seek(
-          partition,
-          Math.max(starts.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L) + wanted));
+      long start = starts.getOrDefault(partition, 0L);
+      long end = ends.getOrDefault(partition, 0L);
+      if (wanted < start) {
+        Warnings.print(
+            console,
+            "offset %s of %s is deleted, so reading starts at offset %s"
+                .formatted(wanted, partition, start));
+      } else if (wanted > end) {
+        Warnings.print(
+            console, "--offset is %s, but %s ends at offset %s".formatted(wanted, partition, end));
+      }
+      consumer.seek(partition, Math.max(start, wanted));
     }
   }
 

@@ -4,10 +4,13 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.search.FieldCondition;
+import io.millrace.client.search.MissingFields;
 import io.millrace.client.search.TextSearch;
+import io.millrace.config.Spelling;
 import io.millrace.tools.cli.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -40,6 +43,19 @@ final class RecordSearch {
           "Print only records whose JSON value has such a field, as in customer.city=Bern or 'total>100'. The operators are = != < <= > >= and ~ (contains). Can be repeated.")
   private List<String> fields = new ArrayList<>();
 
+  private MissingFields missingFields = new MissingFields(List.of());
+
+  boolean coversKeys() {
+    return expression != null;
+  }
+
+  /** Names the fields that were in none of the records which the filter has seen. */
+  List<String> warnings() {
+    return missingFields.warnings(
+        (name, known) -> Optional.ofNullable(Spelling.nearest(name, known)),
+        "Binary values need --decode or --proto.");
+  }
+
   boolean isGiven() {
     return expression != null || !fields.isEmpty();
   }
@@ -53,7 +69,12 @@ final class RecordSearch {
 
   private Predicate<ConsumerRecord<byte[], byte[]>> byFields() {
     try {
-      return FieldCondition.allOf(fields);
+      var conditions = FieldCondition.allOf(fields);
+      missingFields = new MissingFields(fields);
+      return record -> {
+        missingFields.examine(record.value());
+        return conditions.test(record);
+      };
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("--field: " + e.getMessage());
     }

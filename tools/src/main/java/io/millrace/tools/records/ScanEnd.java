@@ -53,6 +53,18 @@ final class ScanEnd {
     isKnown = true;
   }
 
+  /** Where reading ends, or else where the partitions end now. */
+  Map<TopicPartition, Long> offsets() {
+    lookUpIfDue();
+    return isKnown ? Map.copyOf(ends) : cluster.await(consumer.endOffsets(partitions));
+  }
+
+  private void lookUpIfDue() {
+    if (!isKnown && untilMillis != null && System.currentTimeMillis() >= untilMillis) {
+      lookUp();
+    }
+  }
+
   private void limit(TopicPartition partition, long offset) {
     ends.merge(partition, offset, Math::min);
   }
@@ -76,9 +88,7 @@ final class ScanEnd {
 
   /** A group member that has no partitions yet is not at the end. */
   boolean isReached() {
-    if (!isKnown && untilMillis != null && System.currentTimeMillis() >= untilMillis) {
-      lookUp();
-    }
+    lookUpIfDue();
     return isKnown
         && !consumer.assignment().isEmpty()
         && consumer.assignment().stream().allMatch(partition -> remaining(partition) == 0);

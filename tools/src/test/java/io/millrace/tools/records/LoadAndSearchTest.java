@@ -1,8 +1,13 @@
 package io.millrace.tools.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.NewTopic;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.TopicPartition;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.Profiles;
@@ -28,7 +33,7 @@ class LoadAndSearchTest {
 
   @BeforeAll
   static void startNode(@TempDir Path data) throws Exception {
-    node = new CommandNode(data, Map.of());
+    node = new CommandNode(data, Map.of("transaction.state.log.num.partitions", "1"));
   }
 
   @AfterAll
@@ -93,6 +98,93 @@ class LoadAndSearchTest {
 
     assertThat(consume("--pattern s\\d --grep ne+dle -i --until-time 1h -f %t:%o\\n"))
         .containsExactlyInAnyOrder("s1:0", "s1:2", "s1:3", "s2:0", "s2:2", "s2:3");
+  }
+
+  @Test
+  void fieldSearch_startsAtTheBeginning_andReadsTheChosenFormats() throws Exception {
+    Path shop = Files.createDirectories(directory.resolve("shop"));
+    Files.writeString(shop.resolve("money.proto"), "message Money { optional int32 cents = 1; }");
+    Path proto =
+        Files.writeString(
+            shop.resolve("order.proto"),
+            "\uFEFFimport \"shop/money.proto\";\r\nmessage Order { optional Money total = 1; }");
+    load(
+        "produce binary --json",
+        """
+        {"keyBase64":"AAAAAAAAACo=","valueBase64":"CgIIBQ=="}
+        {"keyBase64":"AAAAAAAAACo=","valueBase64":"CgIIAQ=="}
+        """);
+
+    assertThat(
+            consume(
+                "binary --field total.cents>2 --print-key -K = --key-format long --proto " + proto))
+        .containsExactly("42={\"total\":{\"cents\":5}}");
+    assertThat(node.run("consume binary -e --field total.cent>2 --proto", proto.toString()).err())
+        .contains("'total.cent' was found in 2 records. Did you mean total.cents?");
+    assertThat(node.run("consume binary -e --field a=1 --value-format long").err())
+        .contains("stays raw: the data has 4 bytes", "need --decode or --proto");
+    assertThat(node.run("consume binary --value-format lng").err()).contains("int, long, double");
+    assertThat(node.run("consume binary --value-message Order").err()).contains("needs --proto");
+  }
+
+  @Test
+  void lastRecords_areCountedWithoutMarkersAndAbortedRecords() throws Exception {
+    CommandNode.get(node.admin().createTopic(NewTopic.of("invoices", 3, 1)));
+    try (var producer =
+        Producer.builder().bootstrapServers(node.bootstrap()).transactionalId("billing").build()) {
+      for (String value : List.of("a", "b", "c", "aborted")) {
+        var transaction = producer.beginTransaction();
+        for (int partition = 0; partition < 2; partition++) {
+          CommandNode.get(
+              transaction.send(
+                  new ProducerRecord<>(
+                      "invoices", partition, null, null, value.getBytes(UTF_8), List.of())));
+        }
+        if (value.equals("aborted")) {
+          transaction.abort();
+        } else {
+          transaction.commit();
+        }
+      }
+    }
+
+    assertThat(consume("invoices -o -2 --isolation-level read_committed -f %p%s\\n"))
+        .containsExactlyInAnyOrder("0b", "0c", "1b", "1c");
+  }
+
+  @Test
+  void offsetOutsideTheLog_isReported_andSkipsNoStoredRecord() throws Exception {
+    CommandNode.get(node.admin().createTopic(NewTopic.of("trimmed", 1, 1)));
+    load("produce trimmed", "a\nb\nc\n");
+    node.admin()
+        .deleteRecords(Map.of(new TopicPartition("trimmed", 0), 1L))
+        .values()
+        .forEach(CommandNode::get);
+
+    assertThat(node.run("consume trimmed -e -o 0 --field a=1").err())
+        .contains("reading starts at offset 1", "in 2 records");
+    assertThat(node.run("consume trimmed -e -o 9").err()).contains("trimmed-0 ends at offset 3");
+    assertThat(node.run("consume trimmed -e -o -0 --field a=1").err()).doesNotContain("was found");
+    assertThat(
+            node.run(
+                    "consume trimmed -e --grep x --idle-timeout-ms 0 --consumer-property max.poll.records=1")
+                .err())
+        .contains("before the end were not read");
+  }
+
+  @Test
+  void optionsWithoutEffect_areNamed() {
+    CommandNode.get(node.admin().createTopic(NewTopic.of("quiet", 1, 1)));
+
+    assertThat(
+            node.run(
+                    "consume quiet -n 0 -K : --key-format int -X group.id=g -X auto.offset.reset=earliest")
+                .err())
+        .contains(
+            "--key-separator has no",
+            "format of keys has no",
+            "group.id has no",
+            "auto.offset.reset does not");
   }
 
   @Test
