@@ -17,6 +17,7 @@ import io.millrace.console.http.Route.Kind;
 import io.millrace.console.http.Router;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.server.NodeContext;
+import io.millrace.server.config.HttpConfig;
 import io.millrace.server.identity.Identity;
 import java.net.InetAddress;
 import java.util.EnumMap;
@@ -46,6 +47,7 @@ final class Dispatcher {
   private final ClusterAccess cluster;
   private final UserClients clients;
   private final long loginDelayMs;
+  private final boolean isReadOnly;
   private final Map<Kind, Executor> workers = new EnumMap<>(Kind.class);
   private final InProgress<Principal> requests =
       new InProgress<>(MAX_REQUESTS_PER_USER, "requests of a user");
@@ -67,6 +69,7 @@ final class Dispatcher {
     this.cluster = cluster;
     this.clients = clients;
     this.loginDelayMs = context.config().sasl().failureDelayMs();
+    this.isReadOnly = HttpConfig.of(context.config()).readOnly();
     for (Kind kind : Kind.values()) {
       String name = "http-" + kind.name().toLowerCase(Locale.ROOT) + "@" + context.nodeId();
       workers.put(
@@ -98,6 +101,11 @@ final class Dispatcher {
       } else {
         sites.check(request);
       }
+    }
+    if (isReadOnly && route.isChange()) {
+      throw new HttpException(
+          403,
+          "This console is read-only, because its node has http.read.only=true. Make the change with the millrace command.");
     }
     if (!route.needsLogin()) {
       return on(route.kind(), request, () -> call(route, request))

@@ -22,7 +22,8 @@ public record HttpConfig(
     @Nullable Endpoint clientListener,
     List<String> allowedHosts,
     int maxSeries,
-    boolean publicControllerMetrics) {
+    boolean publicControllerMetrics,
+    boolean readOnly) {
   private static final String OFF = "off";
 
   private static final ConfigKey<String> LISTENER =
@@ -57,6 +58,29 @@ public record HttpConfig(
           false,
           "Lets a node that is only a controller of a secured cluster serve /metrics to other machines, without TLS or a login.");
 
+  private static final ConfigKey<Boolean> READ_ONLY =
+      ConfigKey.bool(
+          "http.read.only",
+          false,
+          "Makes the console and its API on this node refuse all changes, whatever a user's permissions are.");
+
+  public HttpConfig(
+      @Nullable Endpoint address,
+      boolean isDefault,
+      @Nullable Endpoint clientListener,
+      List<String> allowedHosts,
+      int maxSeries,
+      boolean publicControllerMetrics) {
+    this(
+        address,
+        isDefault,
+        clientListener,
+        allowedHosts,
+        maxSeries,
+        publicControllerMetrics,
+        false);
+  }
+
   static List<ConfigKey<?>> keys() {
     return List.of(
         LISTENER,
@@ -64,6 +88,7 @@ public record HttpConfig(
         ALLOWED_HOSTS,
         MAX_SERIES,
         PUBLIC_METRICS,
+        READ_ONLY,
         OutsideRegistryConfig.URLS,
         OutsideRegistryConfig.SETTINGS_FILE);
   }
@@ -81,7 +106,8 @@ public record HttpConfig(
             : null,
         values.get(ALLOWED_HOSTS),
         values.get(MAX_SERIES),
-        values.get(PUBLIC_METRICS));
+        values.get(PUBLIC_METRICS),
+        values.get(READ_ONLY));
   }
 
   static @Nullable Endpoint address(ConfigKey<String> key, String text) {

@@ -4,6 +4,7 @@ import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.server.NodeContext;
+import io.millrace.server.config.HttpConfig;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.sasl.ProvenUser;
 import java.util.ArrayList;
@@ -18,7 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class Authentication {
   /** The answer of the session routes. */
   public record SessionState(
-      @Nullable String user, boolean loginRequired, List<String> methods, int node) {}
+      @Nullable String user,
+      boolean loginRequired,
+      List<String> methods,
+      int node,
+      boolean readOnly) {
+    public SessionState(
+        @Nullable String user, boolean loginRequired, List<String> methods, int node) {
+      this(user, loginRequired, methods, node, false);
+    }
+  }
 
   private final NodeContext context;
   private final ClusterAccess cluster;
@@ -137,6 +147,10 @@ public final class Authentication {
       methods.add("certificate");
     }
     return new SessionState(
-        user, listener.usesSasl() || listener.requiresCertificate(), methods, context.nodeId());
+        user,
+        listener.usesSasl() || listener.requiresCertificate(),
+        methods,
+        context.nodeId(),
+        HttpConfig.of(context.config()).readOnly());
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.console.api;
 
 import io.millrace.client.MillraceException;
 import io.millrace.console.http.Request;
+import io.millrace.console.http.Route;
 import io.millrace.console.http.Router;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.Acl;
@@ -66,7 +67,7 @@ final class AclRoutes {
     router.post(
         "/api/v1/acls",
         request -> request.caller().admin().createAcls(List.of(request.body(Rule.class).toAcl())));
-    router.delete("/api/v1/acls", AclRoutes::remove);
+    router.add("DELETE", "/api/v1/acls", Route.Kind.API, AclRoutes::remove);
   }
 
   private static Rules list(Request request) {

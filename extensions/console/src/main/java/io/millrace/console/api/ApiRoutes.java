@@ -13,6 +13,7 @@ public final class ApiRoutes {
     TopicConfigRoutes.addTo(router);
     BrokerConfigRoutes.addTo(router);
     RecordRoutes.addTo(router);
+    SendRoutes.addTo(router);
     SearchRoutes.addTo(router);
     SchemaRoutes.addTo(router);
     GroupRoutes.addTo(router);

@@ -6,25 +6,36 @@ import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.schemas.client.DecodedRecord;
 import io.millrace.schemas.client.RecordDecoder;
+import io.millrace.schemas.client.RecordPart;
 import io.millrace.schemas.client.RegistryClient;
 import io.millrace.schemas.client.RegistryException;
+import io.millrace.schemas.format.DataFormat;
+import io.millrace.schemas.format.ProtoFiles;
+import io.millrace.schemas.format.RecordFormats;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the records of one request, if it has {@code decode=true} and there is a registry. No
- * schema outlives the request, so each user's current permissions apply.
+ * Decodes the records of one request in the formats that it names, and by their schemas if it has
+ * {@code decode=true} and there is a registry. No schema outlives the request, so each user's
+ * current permissions apply.
  */
 final class Decoding {
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
   private final @Nullable RecordDecoder decoder;
   private final BooleanSupplier tooSlow = SearchRoutes.elapsed(LONGEST);
+  private final RecordFormats formats;
+  private final Map<RecordPart, String> formatProblems = new EnumMap<>(RecordPart.class);
   private boolean hasFailed;
 
-  Decoding(Request request) {
+  Decoding(Request request, @Nullable Map<String, String> protoFiles) {
+    formats = formats(request, Inputs.protoFiles(protoFiles));
     String wanted = request.query("decode").orElse("false");
     if (!wanted.matches("true|false")) {
       throw new IllegalArgumentException("decode is '" + wanted + "', expected true or false");
@@ -34,8 +45,21 @@ final class Decoding {
     decoder = registry == null ? null : new RecordDecoder(registry, Clock.system());
   }
 
+  private static RecordFormats formats(Request request, ProtoFiles files) {
+    Map<RecordPart, DataFormat> formats = new EnumMap<>(RecordPart.class);
+    for (RecordPart part : RecordPart.values()) {
+      Optional<String> message = request.query(part + "Message");
+      request
+          .query(part + "Format")
+          .or(() -> message.map(any -> DataFormat.PROTOBUF))
+          .ifPresent(
+              name -> formats.put(part, DataFormat.named(name, message.orElse(null), files)));
+    }
+    return new RecordFormats(formats);
+  }
+
   DecodedRecord decode(ConsumerRecord<byte[], byte[]> record) {
-    if (decoder == null) {
+    if (decoder == null && formats.byPart().isEmpty()) {
       return DecodedRecord.plain(record);
     }
     if (tooSlow.getAsBoolean()) {
@@ -45,13 +69,29 @@ final class Decoding {
               + LONGEST.toSeconds()
               + " seconds; use millrace consume --decode");
     }
-    DecodedRecord decoded = decoder.decode(record);
+    DecodedRecord decoded = formats.decode(record, decoder);
+    decoded
+        .formatted()
+        .forEach(
+            (part, result) -> {
+              if (result.problem() != null) {
+                formatProblems.put(
+                    part,
+                    "Some "
+                        + part
+                        + "s do not fit the chosen format. Open such a record to see why.");
+              }
+            });
     hasFailed |= decoded.value() != null && decoded.value().problem() != null;
     return decoded;
   }
 
   /** Why a search may have missed records. */
   Stream<String> warnings() {
+    return Stream.concat(formatProblems.values().stream(), schemaWarnings());
+  }
+
+  private Stream<String> schemaWarnings() {
     RegistryException outage = decoder == null ? null : decoder.outage();
     if (outage != null) {
       return Stream.of("Records are shown and searched as bytes: " + outage.getMessage());

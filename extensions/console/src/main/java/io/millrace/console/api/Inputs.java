@@ -1,12 +1,15 @@
 package io.millrace.console.api;
 
 import io.millrace.console.http.Request;
+import io.millrace.schemas.format.ProtoFiles;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the values of a request. */
@@ -26,6 +29,13 @@ final class Inputs {
       throw new IllegalArgumentException("'" + name + "' needs at least one element, and no null");
     }
     return values;
+  }
+
+  /** Parses the files of a request. Imports are never looked up on the node's disk. */
+  static ProtoFiles protoFiles(@Nullable Map<String, String> texts) {
+    Map<String, String> given = Objects.requireNonNullElse(texts, Map.of());
+    given.forEach((name, text) -> required("protoFiles." + name, text));
+    return new ProtoFiles(given, name -> Optional.empty());
   }
 
   static int pathNumber(Request request, String name) {

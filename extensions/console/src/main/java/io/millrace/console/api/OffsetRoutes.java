@@ -12,6 +12,8 @@ import io.millrace.client.report.Topics;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +121,16 @@ final class OffsetRoutes {
 
   private static ResetRule rule(Request request, List<TopicPartition> partitions) {
     request.allowOnly("to", "time", "offset", "by", "topic", "partition");
-    return switch (Inputs.choice("to", request.query("to").orElse(null), Target.class)) {
+    Target target = Inputs.choice("to", request.query("to").orElse(null), Target.class);
+    Map.of("time", Target.TIME, "offset", Target.OFFSET, "by", Target.SHIFT)
+        .forEach(
+            (parameter, needed) -> {
+              if (target != needed && request.query(parameter).isPresent()) {
+                throw new IllegalArgumentException(
+                    "'" + parameter + "' needs to=" + Inputs.name(needed));
+              }
+            });
+    return switch (target) {
       case EARLIEST -> ResetRule.toEarliest();
       case LATEST -> ResetRule.toLatest();
       case TIME ->
@@ -164,6 +175,12 @@ final class OffsetRoutes {
           new TopicPartition(
               Inputs.required("topic", one.topic()), Inputs.required("partition", one.partition())),
           new OffsetAndMetadata(Inputs.required("offset", one.offset())));
+    }
+    // The coordinator would set the other offsets, and refuse only the wrong ones.
+    for (TopicPartition partition : offsets.keySet()) {
+      VisibleTopics.partition(
+          VisibleTopics.named(request, partition.topic()), partition.partition());
+      request.caller().require(AclOperation.READ, Resource.topic(partition.topic()));
     }
     return CompletableFuture.allOf(
         request

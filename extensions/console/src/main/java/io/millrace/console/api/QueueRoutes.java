@@ -166,6 +166,7 @@ final class QueueRoutes {
             .partition();
     TopicPartition partition = new TopicPartition(topic.name(), index);
     Admin admin = request.caller().admin();
+    Decoding decoding = new Decoding(request, null);
     List<Message> messages = new ArrayList<>();
     long offset = 0;
     long bytes = 0;
@@ -176,7 +177,7 @@ final class QueueRoutes {
       for (PeekedMessage one : part) {
         messages.add(
             new Message(
-                RecordView.of(one.record(), PEEKED_BYTES),
+                RecordView.of(decoding.decode(one.record()), PEEKED_BYTES),
                 Inputs.name(one.state()),
                 one.deliveryCount(),
                 one.due()));

@@ -114,7 +114,7 @@ final class SchemaRoutes {
                 resolver.prettyText(registry.version(subject, other).schema()), text));
   }
 
-  private static <T> T withRegistry(Request request, Function<RegistryClient, T> work) {
+  static <T> T withRegistry(Request request, Function<RegistryClient, T> work) {
     try {
       return work.apply(
           request.caller().schemaRegistry().orElseThrow(() -> new HttpException(404, NO_REGISTRY)));

@@ -3,7 +3,9 @@ package io.millrace.console.api;
 import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.search.MissingFields;
 import io.millrace.concurrent.Clock;
+import io.millrace.config.Spelling;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
@@ -15,11 +17,14 @@ import io.millrace.console.records.TopicScan;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
+import io.millrace.schemas.client.DecodedRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,26 +48,32 @@ final class SearchRoutes {
       @Nullable String tail,
       List<String> warnings) {}
 
-  record Continuation(@Nullable String cursor) {}
+  record Continuation(@Nullable String cursor, @Nullable Map<String, String> protoFiles) {}
 
   private SearchRoutes() {}
 
   static void addTo(Router router) {
     router.get(
-        "/api/v1/topics/{topic}/records",
-        request -> search(request, request.query("cursor").orElse(null)));
+        "/api/v1/topics/{topic}/records", request -> search(request, new Continuation(null, null)));
     // The cursor of a topic with many partitions is too long for a URL.
-    router.post(
+    router.query(
         "/api/v1/topics/{topic}/records/search",
-        request -> search(request, request.body(Continuation.class).cursor()));
+        request -> search(request, request.body(Continuation.class)));
   }
 
-  private static Records search(Request request, @Nullable String cursor)
-      throws InterruptedException {
+  private static Records search(Request request, Continuation input) throws InterruptedException {
     TopicImage topic = VisibleTopics.named(request);
     request.caller().require(AclOperation.READ, Resource.topic(topic.name()));
-    Decoding decoding = new Decoding(request);
-    RecordQuery query = query(request, decoding);
+    String cursor = input.cursor() != null ? input.cursor() : request.query("cursor").orElse(null);
+    // Parsed files can be as large as records.
+    Decoding decoding =
+        input.protoFiles() == null
+            ? new Decoding(request, null)
+            : RecordReaders.inTurn(() -> new Decoding(request, input.protoFiles()));
+    // A later step does not know which fields the steps before it have seen.
+    MissingFields missing =
+        new MissingFields(cursor == null ? request.queries("field") : List.of());
+    RecordQuery query = query(request, decoding, missing);
     SearchScope scope = new SearchScope(request, topic, cursor);
     List<OffsetRange> ranges = scope.ranges(query.newestFirst());
     TopicScan.Result result =
@@ -75,10 +86,20 @@ final class SearchRoutes {
         remaining,
         remaining == 0 ? null : OffsetRange.toCursor(result.remaining()),
         scope.tail(),
-        Stream.concat(scope.warnings().stream(), decoding.warnings()).toList());
+        Stream.of(scope.warnings().stream(), decoding.warnings(), warnings(missing))
+            .flatMap(Function.identity())
+            .toList());
   }
 
-  private static RecordQuery query(Request request, Decoding decoding) {
+  private static Stream<String> warnings(MissingFields missing) {
+    return missing
+        .warnings(
+            (name, known) -> Optional.ofNullable(Spelling.nearest(name, known)),
+            "Binary values need a schema or a format.")
+        .stream();
+  }
+
+  private static RecordQuery query(Request request, Decoding decoding, MissingFields missing) {
     request.allowOnly(
         "search",
         "in",
@@ -90,6 +111,10 @@ final class SearchRoutes {
         "limit",
         "maxBytes",
         "decode",
+        "keyFormat",
+        "keyMessage",
+        "valueFormat",
+        "valueMessage",
         "cursor");
     RecordFilter.Part part =
         Inputs.choiceOr("in", request.query("in").orElse(null), RecordFilter.Part.ALL);
@@ -98,7 +123,13 @@ final class SearchRoutes {
         Inputs.choiceOr("order", request.query("order").orElse(null), RecordQuery.Order.NEWEST),
         request.intQuery("limit", 50, 1, 1_000),
         RecordRoutes.maxBytes(request),
-        decoding::decode);
+        record -> {
+          DecodedRecord decoded = decoding.decode(record);
+          if (!missing.isEmpty()) {
+            missing.examine(decoded.readable().value());
+          }
+          return decoded;
+        });
   }
 
   static BooleanSupplier elapsed(Duration time) {

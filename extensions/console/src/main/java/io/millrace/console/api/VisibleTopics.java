@@ -4,6 +4,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.config.Spelling;
 import io.millrace.console.http.Request;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -39,8 +40,13 @@ final class VisibleTopics {
     request.caller().require(AclOperation.DESCRIBE, Resource.topic(name));
     TopicImage topic = request.caller().image().topics().topic(name);
     if (topic == null) {
+      String nearest = Spelling.nearest(name, all(request).map(TopicImage::name).toList());
       throw new MillraceException(
-          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "topic '" + name + "' does not exist");
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          "topic '"
+              + name
+              + "' does not exist"
+              + (nearest == null ? "" : ". Did you mean " + nearest + "?"));
     }
     return topic;
   }

@@ -80,7 +80,13 @@ public final class Request {
     for (String name : parameters.keySet()) {
       if (!known.contains(name)) {
         throw new HttpException(
-            400, "Unknown parameter '" + name + "'. The parameters are " + known + ".");
+            400,
+            "Unknown parameter '"
+                + name
+                + "'. "
+                + (known.isEmpty()
+                    ? "This request takes none."
+                    : "The parameters are " + known + "."));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.console.http;
 
+import io.millrace.api.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,12 @@ public record Route(String method, String pattern, Kind kind, Handler handler) {
   /** Whether it serves a file that is the same in every cluster. */
   public boolean isFile() {
     return handler instanceof StaticFile;
+  }
+
+  /** Whether the route can change the cluster. Logging in and out does not count. */
+  @Internal
+  public boolean isChange() {
+    return kind == Kind.API && !method.equals("GET") && !(handler instanceof ReadingHandler);
   }
 
   public boolean needsLogin() {

@@ -1,5 +1,6 @@
 package io.millrace.console.http;
 
+import io.millrace.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,19 +16,39 @@ public final class Router {
   }
 
   public void post(String pattern, Handler handler) {
-    add("POST", pattern, Route.Kind.API, handler);
+    change("POST", pattern, handler);
   }
 
   public void put(String pattern, Handler handler) {
-    add("PUT", pattern, Route.Kind.API, handler);
+    change("PUT", pattern, handler);
   }
 
   public void patch(String pattern, Handler handler) {
-    add("PATCH", pattern, Route.Kind.API, handler);
+    change("PATCH", pattern, handler);
   }
 
   public void delete(String pattern, Handler handler) {
-    add("DELETE", pattern, Route.Kind.API, handler);
+    change("DELETE", pattern, handler);
+  }
+
+  /** Adds a POST that only reads, and whose input is too long for a URL. */
+  @Internal
+  public void query(String pattern, Handler handler) {
+    add("POST", pattern, Route.Kind.API, new ReadingHandler(handler));
+  }
+
+  /**
+   * A parameter such as {@code dryRun=true} or {@code partition=1} must not seem to limit a change.
+   */
+  private void change(String method, String pattern, Handler handler) {
+    add(
+        method,
+        pattern,
+        Route.Kind.API,
+        request -> {
+          request.allowOnly();
+          return handler.handle(request);
+        });
   }
 
   /** Adds a route that needs no login. */

@@ -1,7 +1,8 @@
 package io.millrace.console.records;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.millrace.schemas.client.Decoded;
+import io.millrace.schemas.client.DecodedRecord;
+import io.millrace.schemas.client.RecordPart;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * A key or a value: text if it is printable UTF-8, and otherwise Base64.
  *
  * @param size of the whole content, in bytes
- * @param decoded null unless decoding was asked for and the content names a schema
+ * @param decoded null unless decoding was asked for and the content names a schema or has a chosen
+ *     format
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Content(
@@ -28,12 +30,12 @@ public record Content(
     this(text, base64, size, truncated, null);
   }
 
-  static @Nullable Content of(byte @Nullable [] bytes, @Nullable Decoded decoded, int maxBytes) {
-    Content raw = of(bytes, maxBytes);
+  static @Nullable Content of(DecodedRecord record, RecordPart part, int maxBytes) {
+    Content raw = of(part.of(record.raw()), maxBytes);
+    DecodedView decoded = DecodedView.of(record, part, maxBytes);
     return raw == null || decoded == null
         ? raw
-        : new Content(
-            raw.text, raw.base64, raw.size, raw.truncated, DecodedView.of(decoded, maxBytes));
+        : new Content(raw.text, raw.base64, raw.size, raw.truncated, decoded);
   }
 
   static @Nullable Content of(byte @Nullable [] bytes, int maxBytes) {

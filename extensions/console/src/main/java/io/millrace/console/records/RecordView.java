@@ -3,6 +3,7 @@ package io.millrace.console.records;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.RecordHeader;
 import io.millrace.schemas.client.DecodedRecord;
+import io.millrace.schemas.client.RecordPart;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,8 @@ public record RecordView(
   /** The same, with up to {@code maxBytes} of each decoded part. */
   public static RecordView of(DecodedRecord decoded, int maxBytes) {
     ConsumerRecord<byte[], byte[]> record = decoded.raw();
-    Content key = Content.of(record.key(), decoded.key(), maxBytes);
-    Content value = Content.of(record.value(), decoded.value(), maxBytes);
+    Content key = Content.of(decoded, RecordPart.KEY, maxBytes);
+    Content value = Content.of(decoded, RecordPart.VALUE, maxBytes);
     List<Header> headers = headers(record.headers(), maxBytes);
     boolean truncated =
         Content.isTruncated(key)

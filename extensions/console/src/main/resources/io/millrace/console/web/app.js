@@ -1,4 +1,4 @@
-import { asError, send } from "./lib/api.js";
+import { asError, send, servingNode } from "./lib/api.js";
 import { sentence } from "./lib/format.js";
 import { isDark, toggleTheme } from "./lib/theme.js";
 import { View } from "./lib/view.js";
@@ -37,6 +37,7 @@ async function loadSession() {
   session = undefined;
   try {
     session = await send("GET", "/session");
+    servingNode.readOnly = Boolean(session?.readOnly);
     navigate();
   } catch (error) {
     show(() => html`<main class="login">${loaded({ error: asError(error) }, () => null)}</main>`);

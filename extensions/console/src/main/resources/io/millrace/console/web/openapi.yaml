@@ -6,7 +6,7 @@ info:
     Every node serves this API for the whole cluster. A request has the permissions and quotas of its user.
 
     64-bit numbers are strings, because JavaScript rounds them. A number that is unknown is null.
-    POST, PUT and PATCH need `Content-Type: application/json`.
+    POST, PUT and PATCH need `Content-Type: application/json`. A node with `http.read.only=true` answers each change with 403.
 servers:
   - { url: api/v1 }
 security:
@@ -310,6 +310,10 @@ paths:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/maxBytes" }
         - { $ref: "#/components/parameters/decode" }
+        - { $ref: "#/components/parameters/keyFormat" }
+        - { $ref: "#/components/parameters/keyMessage" }
+        - { $ref: "#/components/parameters/valueFormat" }
+        - { $ref: "#/components/parameters/valueMessage" }
         - name: cursor
           in: query
           description: "'next' or 'tail' of an earlier answer. Keep the other parameters the same"
@@ -334,6 +338,19 @@ paths:
       responses:
         "204": { description: Done }
         default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/schemas:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getTopicSchemas
+      tags: [Records]
+      summary: "The latest schemas of TOPIC-key and TOPIC-value, with samples"
+      parameters:
+        - { $ref: "#/components/parameters/keyMessage" }
+        - { $ref: "#/components/parameters/valueMessage" }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/TopicSchemas" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /topics/{topic}/records/search:
     parameters:
       - { name: topic, in: path, required: true, schema: { type: string } }
@@ -352,9 +369,17 @@ paths:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/maxBytes" }
         - { $ref: "#/components/parameters/decode" }
+        - { $ref: "#/components/parameters/keyFormat" }
+        - { $ref: "#/components/parameters/keyMessage" }
+        - { $ref: "#/components/parameters/valueFormat" }
+        - { $ref: "#/components/parameters/valueMessage" }
       requestBody:
         required: true
-        content: { application/json: { schema: { type: object, properties: { cursor: { type: [string, "null"] } } } } }
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: { cursor: { type: [string, "null"] }, protoFiles: { $ref: "#/components/schemas/ProtoFiles" } }
       responses:
         "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Records" } } } }
         default: { $ref: "#/components/responses/Failure" }
@@ -367,7 +392,37 @@ paths:
       operationId: getRecord
       tags: [Records]
       summary: Read one record
-      parameters: [{ $ref: "#/components/parameters/maxBytes" }, { $ref: "#/components/parameters/decode" }]
+      parameters:
+        - { $ref: "#/components/parameters/maxBytes" }
+        - { $ref: "#/components/parameters/decode" }
+        - { $ref: "#/components/parameters/keyFormat" }
+        - { $ref: "#/components/parameters/keyMessage" }
+        - { $ref: "#/components/parameters/valueFormat" }
+        - { $ref: "#/components/parameters/valueMessage" }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Record" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions/{partition}/records/{offset}/decode:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+      - { name: offset, in: path, required: true, schema: { type: string, format: int64 } }
+    post:
+      operationId: decodeRecord
+      tags: [Records]
+      summary: Read one record with .proto files
+      parameters:
+        - { $ref: "#/components/parameters/maxBytes" }
+        - { $ref: "#/components/parameters/decode" }
+        - { $ref: "#/components/parameters/keyFormat" }
+        - { $ref: "#/components/parameters/keyMessage" }
+        - { $ref: "#/components/parameters/valueFormat" }
+        - { $ref: "#/components/parameters/valueMessage" }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, properties: { protoFiles: { $ref: "#/components/schemas/ProtoFiles" } } }
       responses:
         "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Record" } } } }
         default: { $ref: "#/components/responses/Failure" }
@@ -403,10 +458,10 @@ paths:
     post:
       operationId: resendRecord
       tags: [Records]
-      summary: "Send a copy with a new timestamp, to the same partition or to another topic"
+      summary: "Send a copy, an edited copy or a tombstone, with a new timestamp"
       requestBody:
         required: true
-        content: { application/json: { schema: { type: object, properties: { topic: { type: string } } } } }
+        content: { application/json: { schema: { $ref: "#/components/schemas/RecordChanges" } } }
       responses:
         "201":
           description: Created
@@ -584,7 +639,9 @@ paths:
       operationId: peekQueue
       tags: [Queues]
       summary: Look at up to ten of the oldest messages of a partition without receiving them
-      parameters: [{ name: partition, in: query, schema: { type: integer, default: 0 } }]
+      parameters:
+        - { name: partition, in: query, schema: { type: integer, default: 0 } }
+        - { $ref: "#/components/parameters/decode" }
       responses:
         "200":
           description: OK
@@ -1110,6 +1167,26 @@ components:
       name: prefix
       in: query
       schema: { type: string, default: "/" }
+    keyFormat:
+      name: keyFormat
+      in: query
+      description: Decode and search keys in this format. protobuf needs a POST with protoFiles
+      schema: { type: string, enum: [int, long, double, uuid, uuid-bytes, protobuf] }
+    keyMessage:
+      name: keyMessage
+      in: query
+      description: The Protobuf message of keys
+      schema: { type: string }
+    valueFormat:
+      name: valueFormat
+      in: query
+      description: Decode and search values in this format. protobuf needs a POST with protoFiles
+      schema: { type: string, enum: [int, long, double, uuid, uuid-bytes, protobuf] }
+    valueMessage:
+      name: valueMessage
+      in: query
+      description: The Protobuf message of values
+      schema: { type: string }
     decode:
       name: decode
       in: query
@@ -1179,6 +1256,7 @@ components:
         loginRequired: { type: boolean }
         methods: { type: array, items: { type: string, enum: [password, token, certificate] } }
         node: { type: integer }
+        readOnly: { type: boolean, description: Whether this node refuses all changes }
     Cluster:
       type: object
       required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, quorum]
@@ -1379,10 +1457,12 @@ components:
         decoded: { $ref: "#/components/schemas/Decoded" }
     Decoded:
       type: object
-      description: Present with decode=true if the content names a schema. Has either type and json, or problem
-      required: [schemaId]
+      description: >-
+        Present with decode=true if the content names a schema, and then has schemaId and either type and json, or problem.
+        With a chosen format, it has format instead of schemaId and type, and a problem beside json says what json leaves out
       properties:
         schemaId: { type: string, description: A number or a GUID }
+        format: { $ref: "#/components/schemas/WriteFormat" }
         type: { $ref: "#/components/schemas/SchemaType" }
         json: { $ref: "#/components/schemas/Content" }
         problem: { type: string }
@@ -1466,7 +1546,59 @@ components:
           type: string
           enum: [text, base64, hex]
           default: text
-          description: "Of the key, the value and the values of headers"
+          description: "Of the values of headers, and of a key or a value without a format"
+        keyFormat: { $ref: "#/components/schemas/WriteFormat" }
+        keyMessage: { type: string, description: The Protobuf message }
+        valueFormat: { $ref: "#/components/schemas/WriteFormat" }
+        valueMessage: { type: string, description: The Protobuf message }
+        protoFiles: { $ref: "#/components/schemas/ProtoFiles" }
+        strict:
+          type: boolean
+          default: false
+          description: "Answer 409, instead of sending with a warning, if the record lacks the topic's schema or cannot be checked"
+    RecordChanges:
+      type: object
+      description: The copy keeps the bytes of each part that is left out
+      properties:
+        topic: { type: string }
+        partition: { type: integer, description: "Default: that of the original, if the topic and the key stay the same" }
+        key: { type: [string, "null"] }
+        value: { description: "A string, other JSON, or null for a tombstone" }
+        headers: { type: array, items: { $ref: "#/components/schemas/NewHeader" } }
+        encoding: { type: string, enum: [text, base64, hex], default: text }
+        keyFormat: { $ref: "#/components/schemas/WriteFormat" }
+        keyMessage: { type: string, description: The Protobuf message }
+        valueFormat: { $ref: "#/components/schemas/WriteFormat" }
+        valueMessage: { type: string, description: The Protobuf message }
+        protoFiles: { $ref: "#/components/schemas/ProtoFiles" }
+        strict:
+          type: boolean
+          default: false
+          description: "Answer 409, instead of sending with a warning, if the record lacks the topic's schema or cannot be checked"
+    WriteFormat:
+      type: string
+      enum: [text, base64, hex, schema, int, long, double, uuid, uuid-bytes, protobuf]
+      description: >-
+        schema encodes JSON with the latest schema of TOPIC-key or TOPIC-value, or an edited copy with the schema of its original.
+        protobuf uses protoFiles, and writes no schema id
+    ProtoFiles:
+      type: object
+      description: The texts of .proto files and their imports, by file name
+      patternProperties: { ".": { type: string } }
+    TopicSchemas:
+      type: object
+      properties:
+        key: { $ref: "#/components/schemas/TopicSchema" }
+        value: { $ref: "#/components/schemas/TopicSchema" }
+    TopicSchema:
+      type: object
+      required: [subject, version, type, messages, sample]
+      properties:
+        subject: { type: string }
+        version: { type: integer }
+        type: { $ref: "#/components/schemas/SchemaType" }
+        messages: { type: array, items: { type: string }, description: Those of a Protobuf schema }
+        sample: { type: [string, "null"], description: JSON to fill in }
     NewHeader:
       type: object
       required: [name]
@@ -1477,6 +1609,7 @@ components:
       type: object
       required: [partition, offset, timestamp]
       properties:
+        warnings: { type: array, items: { type: string }, description: Present if consumers may be unable to read the record }
         partition: { type: integer }
         offset: { type: string, format: int64 }
         timestamp: { type: string, format: int64 }

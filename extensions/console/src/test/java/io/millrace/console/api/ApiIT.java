@@ -253,6 +253,22 @@ class ApiIT {
   }
 
   @Test
+  void requestWithAMistake_changesNothing() {
+    cluster.createTopic("receipts", 1, 3);
+    cluster.commit("booking", "receipts", 1);
+    String offsets =
+        "{offsets: [{topic: 'receipts', partition: 0, offset: '2'}, {topic: 'reciepts', partition: 0, offset: '2'}]}";
+
+    api.call(400, "DELETE", "/topics/receipts?dryRun=true", "");
+    api.call(400, "GET", "/groups/booking/offsets/preview?to=latest&offset=2", "");
+    assertThat(api.call(404, "PATCH", "/groups/booking/offsets", offsets).toString())
+        .contains("Did you mean receipts?");
+
+    assertThat(api.get("/groups/booking/offsets").at("/items/0/committed").asText()).isEqualTo("1");
+    api.call(204, "DELETE", "/groups/booking", "");
+  }
+
+  @Test
   void brokerConfigs_areThoseOfTheNamedNode() {
     assertThat(api.get("/nodes/2/configs"))
         .filteredOn(config -> config.get("name").asText().equals("node.id"))

@@ -3,6 +3,9 @@ import { withQuery } from "./urls.js";
 
 const READ_TIMEOUT_MS = 20000;
 
+/** What the session has told about the node that serves the pages. */
+export const servingNode = { readOnly: false };
+
 /** A refusal by the node, with its HTTP status. */
 export class ApiError extends Error {
   /**

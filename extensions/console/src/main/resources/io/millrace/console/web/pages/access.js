@@ -1,6 +1,6 @@
 /** @import { View } from "../lib/view.js" */
 
-import { button, heading, tabs } from "../ui/parts.js";
+import { changeButton, heading, tabs } from "../ui/parts.js";
 import { filterBox } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -12,7 +12,7 @@ import { html } from "../vendor/lit-html.js";
  */
 export function accessHeading(view, noun, add) {
   return html`
-    ${heading("Access", { about: "Who can log in, what they may do, and how fast.", actions: add && button(`Add ${noun}`, add, "primary", "plus") })}
+    ${heading("Access", { about: "Who can log in, what they may do, and how fast.", actions: add && changeButton(`Add ${noun}`, add, "primary", "plus") })}
     ${tabs(view, { Users: "/access", Permissions: "/access/permissions", Quotas: "/access/quotas" })}
     <div class="toolbar">${filterBox(view, `Filter ${noun}s`)}</div>`;
 }

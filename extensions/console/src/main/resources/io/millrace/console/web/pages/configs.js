@@ -6,7 +6,7 @@ import { bytes, duration } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { checkbox, input } from "../ui/forms.js";
-import { badge, button, empty, heading, loaded, notice } from "../ui/parts.js";
+import { badge, changeButton, empty, heading, loaded, notice } from "../ui/parts.js";
 import { filterBox, table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicFrame } from "./topic.js";
@@ -31,7 +31,7 @@ export function configsPage(view, topic) {
       ["Value", shownValue, "value"],
       [
         "Actions",
-        (config) => (config.readOnly ? null : button("Edit", () => edit(view, route, config), "small")),
+        (config) => (config.readOnly ? null : changeButton("Edit", () => edit(view, route, config), "small")),
         "controls",
       ],
     ]),

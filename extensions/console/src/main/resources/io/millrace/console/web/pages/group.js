@@ -7,7 +7,7 @@ import { path, withQuery } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
 import {
   ago,
-  button,
+  changeButton,
   empty,
   heading,
   loaded,
@@ -86,8 +86,8 @@ function groupFrame(view, id, content) {
   const details = (data) => ({
     about: [groupState(data), ` ${words(data.type)} protocol · coordinated by node ${data.coordinator}`],
     actions: [
-      button("Delete group", () => deleteGroup(view, id), "danger"),
-      button("Reset offsets", () => resetOffsets(view, data)),
+      changeButton("Delete group", () => deleteGroup(view, id), "danger"),
+      changeButton("Reset offsets", () => resetOffsets(view, data)),
     ],
   });
 

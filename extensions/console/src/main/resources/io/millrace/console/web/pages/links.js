@@ -6,7 +6,7 @@ import { get, send } from "../lib/api.js";
 import { count, duration, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { badge, button, empty, heading, loaded, measured, notice, stats, tabs, topicLink } from "../ui/parts.js";
+import { badge, changeButton, empty, heading, loaded, measured, notice, stats, tabs, topicLink } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -143,8 +143,8 @@ function actions(view, { name, states, active }) {
     });
   const isEmptyAndPaused = !active && Object.keys(states).length === 0;
   return [
-    active || states.mirroring ? button("Pause", pause) : null,
-    states.paused || states.stopped || states.promoting || isEmptyAndPaused ? button("Resume", resume) : null,
+    active || states.mirroring ? changeButton("Pause", pause) : null,
+    states.paused || states.stopped || states.promoting || isEmptyAndPaused ? changeButton("Resume", resume) : null,
   ];
 }
 

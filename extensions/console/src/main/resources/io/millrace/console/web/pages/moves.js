@@ -5,7 +5,7 @@ import { get, send } from "../lib/api.js";
 import { bytes, sentence } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { button, empty, heading, measured } from "../ui/parts.js";
+import { changeButton, empty, heading, measured } from "../ui/parts.js";
 import { listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { nodesCard } from "./nodes.js";
@@ -27,7 +27,7 @@ export function movesPage(view) {
     ["To node", (move) => move.adding.join(", ") || "–", "optional"],
     ["Progress", progress],
     ["Reason", (move) => sentence(move.reason), "muted optional"],
-    ["Actions", (move) => button("Cancel move", () => cancel(view, move), "small danger"), "controls"],
+    ["Actions", (move) => changeButton("Cancel move", () => cancel(view, move), "small danger"), "controls"],
   ];
   const none = empty(
     "moves",

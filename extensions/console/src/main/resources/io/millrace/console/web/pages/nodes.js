@@ -4,7 +4,7 @@ import { send } from "../lib/api.js";
 import { bytes, count, plural, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { badge, button, card } from "../ui/parts.js";
+import { badge, card, changeButton } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -110,5 +110,5 @@ function drainButton(view, node) {
           run: () => send("PUT", route, {}),
           done: `Draining node ${node.id}.`,
         };
-  return button(question.action, () => confirmAction(view, question), "small");
+  return changeButton(question.action, () => confirmAction(view, question), "small");
 }

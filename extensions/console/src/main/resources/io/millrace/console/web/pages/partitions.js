@@ -6,7 +6,7 @@ import { bytes, count, duration } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { input, row, select } from "../ui/forms.js";
-import { badge, button, card, loaded, notice } from "../ui/parts.js";
+import { badge, card, changeButton, loaded, notice } from "../ui/parts.js";
 import { pagedTable, table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicFrame } from "./topic.js";
@@ -35,11 +35,11 @@ export function partitionsPage(view, name) {
           [
             "Actions",
             (partition) =>
-              brokers.length > 1 ? button("Move", () => move(view, topic, partition, brokers), "small") : null,
+              brokers.length > 1 ? changeButton("Move", () => move(view, topic, partition, brokers), "small") : null,
             "controls",
           ],
         ]),
-        topic.internal ? null : button("Add partitions", () => addPartitions(view, topic), "small", "plus"),
+        topic.internal ? null : changeButton("Add partitions", () => addPartitions(view, topic), "small", "plus"),
       ),
     ),
     tiers.data?.length ? tiersCard(tiers.data) : null,

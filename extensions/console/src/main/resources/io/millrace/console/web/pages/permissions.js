@@ -6,7 +6,7 @@ import { words } from "../lib/format.js";
 import { withQuery } from "../lib/urls.js";
 import { confirmAction, openForm } from "../ui/dialog.js";
 import { input, row, select } from "../ui/forms.js";
-import { badge, button, empty, loaded } from "../ui/parts.js";
+import { badge, changeButton, empty, loaded } from "../ui/parts.js";
 import { pagedTable } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { accessHeading } from "./access.js";
@@ -35,7 +35,7 @@ export function permissionsPage(view) {
       "wrap",
     ],
     ["From", (acl) => (acl.host === "*" ? "Anywhere" : acl.host), "muted optional"],
-    ["Actions", (acl) => button("Remove", () => remove(view, acl), "small danger"), "controls"],
+    ["Actions", (acl) => changeButton("Remove", () => remove(view, acl), "small danger"), "controls"],
   ];
   const none = empty(
     "access",

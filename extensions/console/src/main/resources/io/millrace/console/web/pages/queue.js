@@ -7,7 +7,7 @@ import { recordColumns } from "../records/details.js";
 import { sendRecord } from "../records/send.js";
 import { confirmAction, openForm } from "../ui/dialog.js";
 import { select, valuesOf } from "../ui/forms.js";
-import { badge, button, card, empty, heading, loaded, notice, stats, topicLink } from "../ui/parts.js";
+import { badge, card, changeButton, empty, heading, loaded, notice, stats, topicLink } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -22,7 +22,7 @@ export function queuePage(view, group, topic) {
   let letters;
 
   function oldestMessages() {
-    messages ??= view.poll((signal) => get(`${route}/messages`, signal, view.query));
+    messages ??= view.poll((signal) => get(`${route}/messages`, signal, { ...view.query, decode: true }));
     return loaded(messages, (all) => messageTable(view, topic, all));
   }
 
@@ -30,9 +30,13 @@ export function queuePage(view, group, topic) {
   function deadLetters(source) {
     if (!details.data?.mayReadDeadLetters) return card("Dead letters", needsRead(source));
     letters ??= view.poll((signal) =>
-      get(path`/topics/${details.data?.deadLetterTopic ?? source}/records`, signal, { limit: 10, maxBytes: 1024 }),
+      get(path`/topics/${details.data?.deadLetterTopic ?? source}/records`, signal, {
+        limit: 10,
+        maxBytes: 1024,
+        decode: true,
+      }),
     );
-    const actions = letters.data?.records.length ? button("Redrive", () => redrive(view, route), "small") : null;
+    const actions = letters.data?.records.length ? changeButton("Redrive", () => redrive(view, route), "small") : null;
     return card(
       "Dead letters",
       loaded(letters, (found) => letterTable(view, source, found)),
@@ -41,8 +45,8 @@ export function queuePage(view, group, topic) {
   }
 
   const actions = [
-    button("Purge", () => purge(view, route, topic), "danger"),
-    button("Send message", () => sendRecord(view, topic), "primary", "plus"),
+    changeButton("Purge", () => purge(view, route, topic), "danger"),
+    changeButton("Send message", () => sendRecord(view, topic), "primary", "plus"),
   ];
 
   return () => [
@@ -125,10 +129,11 @@ function messageTable(view, topic, messages) {
  * @param {Api["Records"]} letters
  */
 function letterTable(view, source, { records, scanned, remaining, warnings }) {
-  if (warnings.length > 0) return warnings.map((warning) => notice("warn", warning));
+  const notices = warnings.map((warning) => notice("warn", warning));
+  if (records.length === 0 && notices.length > 0) return notices;
   if (records.length === 0)
     return empty("good", "No dead letters", "Messages that are rejected, or fail too often, appear here.");
-  return html`${table(records, recordColumns(view, source))}
+  return html`${notices}${table(records, recordColumns(view, source))}
     <footer class="muted">
       <p>${plural(Number(scanned) + Number(remaining), "dead letter")}, including redriven ones, in ${topicLink(source)}</p>
     </footer>`;

@@ -5,7 +5,7 @@ import { get, send } from "../lib/api.js";
 import { bytes, sentence } from "../lib/format.js";
 import { confirmAction, openForm } from "../ui/dialog.js";
 import { input, row, select } from "../ui/forms.js";
-import { button, empty } from "../ui/parts.js";
+import { changeButton, empty } from "../ui/parts.js";
 import { listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { accessHeading } from "./access.js";
@@ -36,8 +36,8 @@ export function quotasPage(view) {
     [
       "Actions",
       (quota) => [
-        button("Edit", () => edit(view, quota), "small"),
-        button("Remove", () => remove(view, quota), "small danger"),
+        changeButton("Edit", () => edit(view, quota), "small"),
+        changeButton("Remove", () => remove(view, quota), "small danger"),
       ],
       "controls",
     ],

@@ -1,10 +1,10 @@
-/** @import { Page } from "../lib/view.js" */
-/** @import { Values } from "../ui/forms.js" */
+/** @import { Page, View } from "../lib/view.js" */
 
 import { count, plural } from "../lib/format.js";
 import { recordColumns } from "../records/details.js";
 import { downloadRecords } from "../records/download.js";
 import { NEWEST, recordFilters } from "../records/filters.js";
+import { chooseFormats } from "../records/formats.js";
 import { RecordSearch } from "../records/search.js";
 import { badge, button, empty, notice } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -15,7 +15,7 @@ import { topicFrame } from "./topic.js";
 export function recordsPage(view, topic) {
   let search = new RecordSearch(view, topic);
 
-  /** @param {Values} changes */
+  /** @param {View["query"]} changes */
   function restart(changes = {}) {
     search.stop();
     view.setQuery(changes);
@@ -31,6 +31,7 @@ export function recordsPage(view, topic) {
   const filters = recordFilters(view, restart);
 
   const actions = () => [
+    button("Formats", () => chooseFormats(view, topic, restart), "small"),
     search.running
       ? button("Stop", stop, "small", "stop")
       : button("Follow live", () => restart({ ...NEWEST, live: "true" }), "small", "play"),

@@ -5,7 +5,7 @@ import { bytes, count, plural } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { sendRecord } from "../records/send.js";
 import { confirmAction } from "../ui/dialog.js";
-import { badge, button, heading, loaded, tabs } from "../ui/parts.js";
+import { badge, changeButton, heading, loaded, tabs } from "../ui/parts.js";
 
 /**
  * The heading, actions and tabs around each page of a topic.
@@ -19,9 +19,9 @@ export function topicFrame(view, name, content, onChange) {
   /** @type {Resource<Api["Topic"]>} */
   const topic = view.poll((signal) => get(base, signal));
   const actions = [
-    button("Delete topic", () => deleteTopic(view, name), "danger"),
-    button("Empty topic", () => emptyTopic(view, name, onChange), "danger"),
-    button("Send record", () => sendRecord(view, name, onChange), "primary", "plus"),
+    changeButton("Delete topic", () => deleteTopic(view, name), "danger"),
+    changeButton("Empty topic", () => emptyTopic(view, name, onChange), "danger"),
+    changeButton("Send record", () => sendRecord(view, name, onChange), "primary", "plus"),
   ];
   return () => [
     heading(name, {

@@ -6,7 +6,7 @@ import { bytes, compact, count, plural } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { input, optionalNumber, pairs, row, select, textarea, toggles } from "../ui/forms.js";
-import { badge, button, empty, heading, measured, topicLink } from "../ui/parts.js";
+import { badge, changeButton, empty, heading, measured, topicLink } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicState } from "./topic.js";
@@ -27,7 +27,7 @@ export function topicsPage(view) {
   // A rate needs two answers, so the second request comes early.
   setTimeout(() => topics.data && view.refresh(), FIRST_RATE_MS);
   return () => html`
-    ${heading("Topics", { actions: button("Create topic", () => createTopic(view), "primary", "plus") })}
+    ${heading("Topics", { actions: changeButton("Create topic", () => createTopic(view), "primary", "plus") })}
     <div class="toolbar">
       ${filterBox(view, "Filter topics")}
       ${toggles("Topics to show", SHOWN, view.query.show ?? "", (show) => view.setQuery({ show, page: "" }))}

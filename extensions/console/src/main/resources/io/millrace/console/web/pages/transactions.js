@@ -5,7 +5,7 @@ import { get, send } from "../lib/api.js";
 import { duration, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { badge, button, empty, heading, partitionList } from "../ui/parts.js";
+import { badge, changeButton, empty, heading, partitionList } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -26,7 +26,7 @@ export function transactionsPage(view) {
     ["Timeout", (one) => duration(one.timeoutMs), "number optional"],
     [
       "Actions",
-      (one) => (one.state === "ongoing" ? button("Abort", () => abort(view, one.id), "small danger") : null),
+      (one) => (one.state === "ongoing" ? changeButton("Abort", () => abort(view, one.id), "small danger") : null),
       "controls",
     ],
   ];

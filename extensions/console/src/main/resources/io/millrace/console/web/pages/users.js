@@ -5,7 +5,7 @@ import { get, send } from "../lib/api.js";
 import { path, withQuery } from "../lib/urls.js";
 import { confirmAction, openForm } from "../ui/dialog.js";
 import { input } from "../ui/forms.js";
-import { button, empty } from "../ui/parts.js";
+import { changeButton, empty } from "../ui/parts.js";
 import { listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { accessHeading } from "./access.js";
@@ -25,8 +25,8 @@ export function usersPage(view) {
     [
       "Actions",
       ({ name }) => [
-        button("Set password", () => setPassword(view, name), "small"),
-        button("Remove", () => remove(view, name), "small danger"),
+        changeButton("Set password", () => setPassword(view, name), "small"),
+        changeButton("Remove", () => remove(view, name), "small danger"),
       ],
       "controls",
     ],

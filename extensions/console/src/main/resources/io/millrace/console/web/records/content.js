@@ -2,6 +2,7 @@ import { bytes } from "../lib/format.js";
 import { isJson, prettyJson, readable } from "../ui/json.js";
 import { badge } from "../ui/parts.js";
 import { html } from "../vendor/lit-html.js";
+import { FORMATS } from "./formats.js";
 
 const PREVIEW_CHARACTERS = 200;
 const CONTEXT_CHARACTERS = 40;
@@ -26,6 +27,40 @@ export function preview(content, search = "") {
   const end = at + search.length;
   const before = at > CONTEXT_CHARACTERS ? `…${text.slice(at - CONTEXT_CHARACTERS, at)}` : text.slice(0, at);
   return html`${before}<mark>${text.slice(at, end)}</mark>${text.slice(end, end + PREVIEW_CHARACTERS)}`;
+}
+
+/**
+ * How a key or a value is stored. Decoded Avro and plain JSON look the same without it.
+ * @param {Api["Content"]} content
+ */
+export function formatName({ text, truncated, decoded }) {
+  if (decoded?.type) return SCHEMA_TYPES[decoded.type];
+  if (decoded?.json && decoded.format) return FORMATS[decoded.format] ?? SCHEMA_TYPES.PROTOBUF;
+  if (text === undefined) return "Binary";
+  return /^\s*[{[]/.test(text) && (truncated || isJson(text)) ? "JSON text" : "Text";
+}
+
+/**
+ * The format of the value, and that of the key unless the key is text.
+ * @param {Api["Record"]} record
+ */
+export function formatBadges({ key, value }) {
+  const keyFormat = key ? formatName(key) : "Text";
+  return [
+    value ? badge(formatName(value), toneOf(value)) : badge("Tombstone"),
+    key && keyFormat !== "Text" ? [" ", badge(`Key: ${keyFormat}`, toneOf(key))] : null,
+  ];
+}
+
+/** @param {Api["Content"]} content */
+function toneOf({ decoded }) {
+  if (decoded?.problem) return "warn";
+  return decoded ? "info" : undefined;
+}
+
+/** @param {Api["Content"]} content */
+export function hexOf(content) {
+  return hex(bytesOf(content));
 }
 
 /**

@@ -1,16 +1,18 @@
 /** @import { View } from "../lib/view.js" */
 /** @import { Column } from "../ui/table.js" */
+/** @import { Original } from "./send.js" */
 
-import { asError, get } from "../lib/api.js";
+import { asError, send } from "../lib/api.js";
 import { bytes, sentence, time } from "../lib/format.js";
-import { path } from "../lib/urls.js";
+import { path, withQuery } from "../lib/urls.js";
 import { openDialog } from "../ui/dialog.js";
 import { toggles } from "../ui/forms.js";
-import { button, notice } from "../ui/parts.js";
+import { button, changeButton, notice } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
-import { formatsOf, formatted, preview, SCHEMA_TYPES } from "./content.js";
-import { resendRecord } from "./send.js";
+import { formatBadges, formatName, formatsOf, formatted, preview } from "./content.js";
+import { formatsIn, protoFilesFor } from "./formats.js";
+import { resendRecord, sendRecord, sendTombstone } from "./send.js";
 
 /**
  * The columns of a list of records. A click on a row opens the record.
@@ -28,6 +30,7 @@ export function recordColumns(view, topic, onSent) {
       (record) => button(record.offset, () => openRecord(view, topic, record, onSent), "link opens-row"),
       "number",
     ],
+    ["Format", formatBadges, "nowrap optional"],
     ["Key", (record) => preview(record.key, view.query.search), "mono clip"],
     ["Value", (record) => preview(record.value, view.query.search), "mono clip fill"],
   ];
@@ -47,7 +50,7 @@ export function recordRoute(topic, record) {
  * @param {Api["Record"]} listed may be cut short; more is loaded
  * @param {() => void} [onSent]
  */
-async function openRecord(view, topic, listed, onSent) {
+function openRecord(view, topic, listed, onSent) {
   const route = recordRoute(topic, listed);
   let record = listed;
   let failure = "";
@@ -72,20 +75,37 @@ async function openRecord(view, topic, listed, onSent) {
       <header class="actions">
         <div class="actions">
           <h3>${sentence(part)}</h3><small>${bytes(content.size)}</small>
-          ${decoded?.type && html`<small>${SCHEMA_TYPES[decoded.type]}, schema ${decoded.schemaId}</small>`}
+          <small>${formatName(content)}${decoded?.type && `, schema ${decoded.schemaId}`}</small>
           <small><a href="api/v1${route}/${part}" download>Download</a></small>
         </div>
         ${toggles(`Format of the ${part}`, formats, format, choose)}
       </header>
-      ${decoded?.problem && notice("warn", `This ${part} cannot be decoded`, sentence(decoded.problem))}
+      ${decoded?.problem && notice("warn", `This ${part} ${decoded.json ? "is decoded only in part" : "cannot be decoded"}`, sentence(decoded.problem))}
       ${shown?.truncated ? notice("info", `Only the beginning is shown. ${advice} to get all of it.`) : null}
       ${formatted(content, format)}
     </section>`;
   }
 
-  function resend() {
+  /** @param {(view: View, topic: string, onSent: (() => void) | undefined, original: Original) => unknown} openNext */
+  async function continueWith(openNext) {
+    await loading;
     dialog.close();
-    resendRecord(view, topic, route, onSent);
+    if (!document.querySelector("dialog[open]")) openNext(view, topic, onSent, { record, route });
+  }
+
+  async function load() {
+    const query = { ...formatsIn(view.query), decode: true };
+    try {
+      record = await send(
+        "POST",
+        withQuery(`${route}/decode`, query),
+        { protoFiles: protoFilesFor(topic, query) },
+        view.signal,
+      );
+    } catch (error) {
+      failure = asError(error).message;
+    }
+    dialog.redraw();
   }
 
   const dialog = openDialog(
@@ -95,21 +115,17 @@ async function openRecord(view, topic, listed, onSent) {
       ${button("Close", close)}
       <div class="actions">
         <p class="muted">${topic} · partition ${record.partition} · ${time(record.timestamp)}</p>
-        ${button("Resend", resend, "small")}
+        ${changeButton("Resend", () => continueWith(resendRecord), "small")}
+        ${changeButton("Edit and resend", () => continueWith(sendRecord), "small")}
+        ${record.key && record.value && changeButton("Send tombstone", () => continueWith(sendTombstone), "small danger")}
       </div>
       ${failure && notice("bad", failure)}
       ${section("key")}${headers(record)}${section("value")}`,
     "drawer",
   );
 
-  if (listed.truncated || [listed.key, listed.value].some((content) => content?.decoded?.json?.truncated)) {
-    try {
-      record = await get(route, view.signal, { decode: true });
-    } catch (error) {
-      failure = asError(error).message;
-    }
-    dialog.redraw();
-  }
+  const isCut = listed.truncated || [listed.key, listed.value].some((content) => content?.decoded?.json?.truncated);
+  const loading = isCut ? load() : undefined;
 }
 
 /** @param {Api["Record"]} record */

@@ -3,6 +3,7 @@
 import { asError, send } from "../lib/api.js";
 import { count } from "../lib/format.js";
 import { path, withQuery } from "../lib/urls.js";
+import { protoFilesFor } from "./formats.js";
 
 const PAGE_RECORDS = 50;
 const MAX_RECORDS = 1000;
@@ -24,6 +25,7 @@ export class RecordSearch {
 
   #view;
   #route;
+  #topic;
   #run = new AbortController();
   /**
    * Undefined before the first step, null after the last.
@@ -42,6 +44,7 @@ export class RecordSearch {
     this.live = Boolean(live);
     this.query = query;
     this.#view = view;
+    this.#topic = topic;
     this.#route = path`/topics/${topic}/records/search`;
     this.#start();
   }
@@ -119,7 +122,7 @@ export class RecordSearch {
   async #step(cursor, limit, signal) {
     const route = withQuery(this.#route, { ...this.query, limit, maxBytes: PREVIEW_BYTES, decode: true });
     /** @type {Api["Records"]} */
-    const step = await send("POST", route, { cursor }, signal);
+    const step = await send("POST", route, { cursor, protoFiles: protoFilesFor(this.#topic, this.query) }, signal);
     signal.throwIfAborted();
     this.error = undefined;
     this.scanned += Number(step.scanned);

@@ -29,12 +29,12 @@ export function input(label, name, options = {}) {
 /**
  * @param {string} label
  * @param {string} name
- * @param {{ rows?: number, hint?: string, placeholder?: string }} options
+ * @param {{ value?: string, rows?: number, hint?: string, placeholder?: string }} options
  */
-export function textarea(label, name, { rows = 2, hint, placeholder = "" }) {
+export function textarea(label, name, { value = "", rows = 2, hint, placeholder = "" }) {
   return field(
     label,
-    html`<textarea name=${name} rows=${rows} placeholder=${placeholder} spellcheck="false"></textarea>`,
+    html`<textarea name=${name} .defaultValue=${value} rows=${rows} placeholder=${placeholder} spellcheck="false"></textarea>`,
     hint,
   );
 }
@@ -58,7 +58,7 @@ export function select(label, name, choices, selected) {
  * @param {unknown} control
  * @param {string | null} [hint]
  */
-function field(label, control, hint) {
+export function field(label, control, hint) {
   return html`<label class="field"><span>${label}</span>${control}${hint && html`<small>${hint}</small>`}</label>`;
 }
 

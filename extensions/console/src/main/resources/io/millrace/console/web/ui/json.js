@@ -30,9 +30,9 @@ export function readable(text) {
  * Indents and colors JSON. It works on the text, because parsing would round numbers above 2^53 and drop repeated keys.
  * @param {string} text
  */
-export function prettyJson(text) {
+export function prettyJson(text, withColors = true) {
   const tokens = text.match(TOKEN) ?? [];
-  const colored = tokens.length <= MAX_COLORED_TOKENS;
+  const colored = withColors && tokens.length <= MAX_COLORED_TOKENS;
   let depth = 0;
   /** @param {number} change */
   const newLine = (change) => {

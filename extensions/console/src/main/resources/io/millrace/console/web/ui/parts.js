@@ -1,7 +1,7 @@
 /** @import { Amount } from "../lib/format.js" */
 /** @import { Resource, View } from "../lib/view.js" */
 /** @import { IconName } from "./icons.js" */
-import { ApiError } from "../lib/api.js";
+import { ApiError, servingNode } from "../lib/api.js";
 import { duration, sentence, time } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { html } from "../vendor/lit-html.js";
@@ -20,7 +20,7 @@ export function heading(title, { parent, about, actions } = {}) {
       <h1>${title}</h1>
       ${about && html`<p class="muted">${about}</p>`}
     </div>
-    <div class="actions">${actions}</div>
+    <div class="actions">${actions}${servingNode.readOnly ? badge("Read-only console") : null}</div>
   </header>`;
 }
 
@@ -60,6 +60,14 @@ export function stats(values) {
  */
 export function button(label, onClick, classes = "", symbol) {
   return html`<button type="button" class=${classes} @click=${() => onClick()}>${symbol && icon(symbol)}${label}</button>`;
+}
+
+/**
+ * A button that leads to a change. A read-only console leaves it out.
+ * @param {Parameters<typeof button>} parameters
+ */
+export function changeButton(...parameters) {
+  return servingNode.readOnly ? null : button(...parameters);
 }
 
 /**
