@@ -32,7 +32,11 @@ public enum MemoryShare {
   RECOMPRESSED_BATCHES(Kind.WORK, 1 / 8.0),
   LEGACY_MESSAGES(Kind.WORK, 1 / 16.0),
   COORDINATOR_WRITES(Kind.WORK, 1 / 16.0),
-  SHARD_LOAD_CHUNK(Kind.WORK, 1 / 2048.0),
+  /**
+   * One read of a coordinator's log. All 50 shards can hold a chunk, which takes four times its
+   * size once it is decoded.
+   */
+  SHARD_LOAD_CHUNK(Kind.WORK, 1 / 8192.0),
   HTTP_BODIES(Kind.WORK, 1 / 32.0),
   BACKUP(Kind.WORK, 1 / 16.0, 1024),
 
