@@ -5,6 +5,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -13,12 +14,20 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and inspects messages of any API and version, by the names of their fields. */
 final class Messages {
   /** Represents null among the values. */
   static final Object NULL = new Object();
+
+  /** For buffers that only a test uses. Tracking their leaks would cost more than the messages. */
+  static final ByteBufAllocator UNTRACKED =
+      new UnpooledByteBufAllocator(/* preferDirect= */ false, /* disableLeakDetector= */ true);
+
+  /** The JDK creates the components of a record anew for each call. */
+  private static final Map<Class<?>, RecordComponent[]> FIELDS = new ConcurrentHashMap<>();
 
   private Messages() {}
 
@@ -42,7 +51,7 @@ final class Messages {
   private static Object fill(Class<?> type, short version, Map<String, Object> values)
       throws ReflectiveOperationException {
     Object struct = call(type.getMethod("builder").invoke(null), "build");
-    for (RecordComponent field : type.getRecordComponents()) {
+    for (RecordComponent field : fieldsOf(type)) {
       Object value = value(field.getName(), field.getGenericType(), version, values);
       if (value != null) {
         Object builder = call(struct, "toBuilder");
@@ -74,7 +83,7 @@ final class Messages {
   }
 
   private static boolean fits(Object struct, short version) throws ReflectiveOperationException {
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 256);
+    WireWriter out = new WireWriter(UNTRACKED, 256);
     try {
       struct
           .getClass()
@@ -102,7 +111,7 @@ final class Messages {
     if (part instanceof List<?> list) {
       list.forEach(each -> values.addAll(valuesOf(each, names)));
     } else if (part instanceof Record) {
-      for (RecordComponent field : part.getClass().getRecordComponents()) {
+      for (RecordComponent field : fieldsOf(part.getClass())) {
         Object value = call(part, field.getName());
         if (List.of(names).contains(field.getName())) {
           values.add(value);
@@ -112,6 +121,10 @@ final class Messages {
       }
     }
     return values;
+  }
+
+  private static RecordComponent[] fieldsOf(Class<?> type) {
+    return FIELDS.computeIfAbsent(type, Class::getRecordComponents);
   }
 
   private static Object call(Object target, String method) {

@@ -11,12 +11,13 @@ import io.millrace.protocol.message.ResponseHeader;
 import io.millrace.protocol.message.ResponseMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 
 /** A blocking connection that can send many requests before it reads, or never read at all. */
 final class TrialConnection implements AutoCloseable {
@@ -29,7 +30,7 @@ final class TrialConnection implements AutoCloseable {
   }
 
   void send(RequestMessage request, int version) throws IOException {
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT, 256);
+    WireWriter out = new WireWriter(Messages.UNTRACKED, 256);
     ApiKey api = request.apiKey();
     RequestHeader.builder()
         .requestApiKey(api.id())
@@ -38,7 +39,7 @@ final class TrialConnection implements AutoCloseable {
         .build()
         .write(out, api.requestHeaderVersion((short) version));
     request.write(out, (short) version);
-    ByteBuf frame = out.finish().toBuffer(UnpooledByteBufAllocator.DEFAULT);
+    ByteBuf frame = out.finish().toBuffer(Messages.UNTRACKED);
     try {
       frame.readBytes(socket.getOutputStream(), frame.readableBytes());
     } finally {
@@ -47,10 +48,13 @@ final class TrialConnection implements AutoCloseable {
   }
 
   ResponseMessage receive(ApiKey api, int version) throws IOException {
-    DataInputStream stream = new DataInputStream(socket.getInputStream());
-    WireReader in =
-        new WireReader(
-            Unpooled.wrappedBuffer(stream.readNBytes(stream.readInt())), FrameLimits.DEFAULT);
+    InputStream stream = socket.getInputStream();
+    byte[] length = stream.readNBytes(Integer.BYTES);
+    if (length.length < Integer.BYTES) {
+      throw new EOFException("the node has closed the connection");
+    }
+    byte[] frame = stream.readNBytes(ByteBuffer.wrap(length).getInt());
+    WireReader in = new WireReader(Unpooled.wrappedBuffer(frame), FrameLimits.DEFAULT);
     ResponseHeader.read(in, api.responseHeaderVersion((short) version));
     return MessageRegistry.readResponse(api, in, (short) version);
   }

@@ -6,8 +6,11 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.DeleteGroupsRequest;
 import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.protocol.message.ListGroupsRequest;
+import io.millrace.protocol.message.ListGroupsResponse;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
 import io.millrace.protocol.message.OffsetCommitResponse;
@@ -27,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class MemoryTrialsIT {
   private static final int PIPELINE = 100;
+
+  /** For replaying a million records into a nearly full heap, on a busy machine. */
+  private static final Duration LOAD_LIMIT = Duration.ofMinutes(5);
 
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(2);
@@ -199,17 +206,17 @@ class MemoryTrialsIT {
     start("1g");
     floodOffsets(25_000);
     start("128m");
-    Await.awaitTrue(() -> log().contains("until memory is free"));
+    Await.sparingly(
+        "a shard is postponed", LOAD_LIMIT, () -> log().contains("until memory is free"));
 
     int deleted = 0;
     while (deleted < 24_000) {
-      List<Object> groups =
-          Messages.valuesOf(client.call(ListGroupsRequest.builder().build(), 4), "groupId");
+      List<String> groups = awaitLoadedGroups();
       deleted +=
           flood(
               groups.size(),
               1,
-              i -> request(ApiKey.DELETE_GROUPS, 1, Map.of("groupsNames", List.of(groups.get(i)))));
+              i -> DeleteGroupsRequest.builder().groupsNames(List.of(groups.get(i))).build());
     }
     await(commit("after"), 2);
   }
@@ -235,6 +242,19 @@ class MemoryTrialsIT {
     assertThat(flood(800, 7, i -> largeWrite(i % 24))).isEqualTo(800);
   }
 
+  private List<String> awaitLoadedGroups() {
+    List<String> groups = new ArrayList<>();
+    Await.sparingly(
+        "more groups are loaded",
+        LOAD_LIMIT,
+        () -> {
+          var listed = (ListGroupsResponse) client.call(ListGroupsRequest.builder().build(), 4);
+          listed.groups().forEach(group -> groups.add(group.groupId()));
+          return !groups.isEmpty();
+        });
+    return groups;
+  }
+
   private static RequestMessage largeWrite(int partition) {
     var batch =
         new RecordBatchBuilder(1 << 20).append(System.currentTimeMillis(), null, new byte[200_000]);
@@ -256,20 +276,13 @@ class MemoryTrialsIT {
         count,
         1,
         i ->
-            request(
-                ApiKey.CONSUMER_GROUP_HEARTBEAT,
-                1,
-                Map.of(
-                    "groupId",
-                    "live-" + i,
-                    "memberId",
-                    "m",
-                    "rebalanceTimeoutMs",
-                    60_000,
-                    "subscribedTopicNames",
-                    List.of("events"),
-                    "topicPartitions",
-                    List.of())));
+            ConsumerGroupHeartbeatRequest.builder()
+                .groupId("live-" + i)
+                .memberId("m")
+                .rebalanceTimeoutMs(60_000)
+                .subscribedTopicNames(List.of("events"))
+                .topicPartitions(List.of())
+                .build());
   }
 
   private void floodTransactions(int ids) throws IOException {
