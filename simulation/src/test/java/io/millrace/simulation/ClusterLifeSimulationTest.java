@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seeds;
 import java.io.IOException;
@@ -25,7 +24,7 @@ class ClusterLifeSimulationTest {
       live(seed, states);
     }
 
-    assertThat(live(seeds.get(0), new RareStates())).as("a repeated seed").isEqualTo(first);
+    Histories.assertRepeated(seeds.get(0), first, live(seeds.get(0), new RareStates()));
     Stream.of(Disasters.Kind.values()).map(Enum::name).forEach(states::assertReached);
     states.assertReached(
         "clock ahead",

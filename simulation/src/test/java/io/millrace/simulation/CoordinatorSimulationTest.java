@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seeds;
 import java.util.List;
@@ -18,9 +17,7 @@ class CoordinatorSimulationTest {
     List<Long> seeds = Seeds.oneIn(4, 6);
     List<List<String>> histories = seeds.stream().map(seed -> run(seed, reached)).toList();
 
-    assertThat(run(seeds.get(0), new RareStates()))
-        .as("a repeated seed")
-        .isEqualTo(histories.get(0));
+    Histories.assertRepeated(seeds.get(0), histories.get(0), run(seeds.get(0), new RareStates()));
     reached.assertReached(
         Pipeline.MOVE_DURING_COMMIT,
         Pipeline.ZOMBIE_FENCED,
