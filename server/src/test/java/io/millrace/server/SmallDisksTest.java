@@ -76,11 +76,16 @@ class SmallDisksTest {
   void oneNode_refusesProducersAtItsReserve_untilTheRetentionIsLowered() throws Exception {
     start(1, 1);
 
-    assertThat(produceUntilRefused()).contains("node-1 on broker 1");
+    // The first shortage may end by itself, because the journal gives up its space.
+    Await.eventually(
+        () -> {
+          assertThat(produceUntilRefused()).contains("node-1 on broker 1");
+          HealthReport report = health(1);
+          assertThat(report.findings())
+              .anyMatch(one -> one.is(Check.DISK_GROWTH) && one.subject().topic().equals("events"));
+          assertThat(report.has(Check.DISK_RESERVE)).isTrue();
+        });
 
-    assertThat(health(1).findings())
-        .anyMatch(one -> one.is(Check.DISK_GROWTH) && one.subject().topic().equals("events"));
-    assertThat(health(1).has(Check.DISK_RESERVE)).isTrue();
     consumeAllAndCommit();
     lowerRetentionAndProduce();
   }

@@ -66,6 +66,7 @@ class QueueSwitchTest {
     useAndFollow("mail");
     awaitDeadLetters(west, "mail", 1);
     west.awaitEnd("mail", 4);
+    west.awaitEnd("dlq.mail", 3);
     assertThat(receive(west, "mail", Outcome.ACCEPT)).isEqualTo("done");
 
     await(
@@ -92,6 +93,7 @@ class QueueSwitchTest {
     receive(east, "bills", Outcome.REJECT);
     receive(east, "bills", Outcome.REJECT);
     awaitDeadLetters(west, "bills", 2);
+    west.awaitEnd("bills", 6);
 
     await(
         west.admin.failOverLink(

@@ -28,6 +28,13 @@ class WrongClockIT {
     await("retention has run", () -> cluster.consume("brief").isEmpty());
   }
 
+  /** New records expire by the monotonic clock, so their expiry does not imply a comparison. */
+  private static void awaitComparison(CommandCluster cluster) {
+    await(
+        "broker 1 has compared its clock",
+        () -> cluster.run("cluster clocks").out().contains("30 days ahead of the other brokers"));
+  }
+
   @Test
   void singleNodeThatStartsAMonthAhead_expiresNothingUntilItsClockIsAccepted() throws IOException {
     var settings =
@@ -92,6 +99,7 @@ class WrongClockIT {
       // Broker 1 has learnt of the others when it has this topic.
       cluster.ok("topics create joined --replica-assignment 1:2:3");
       cluster.produce("orders", "a");
+      awaitComparison(cluster);
       awaitRetention(cluster);
       assertThat(cluster.consume("orders")).containsExactly("a");
 
@@ -101,6 +109,7 @@ class WrongClockIT {
           "broker 1 has no time to expire by",
           () -> cluster.run("cluster clocks --json").out().contains("\"expiryTime\":null"));
       cluster.start(2);
+      awaitComparison(cluster);
       cluster.produce("brief", "y");
       await("retention has run", () -> cluster.consume("brief").isEmpty());
       assertThat(cluster.consume("orders")).containsExactly("a");
@@ -115,9 +124,7 @@ class WrongClockIT {
       cluster.ok("topics create orders --replica-assignment 1:2:3");
       cluster.produce("orders", "a");
 
-      await(
-          "broker 1 has compared its clock",
-          () -> cluster.run("cluster clocks").out().contains("30 days ahead of the other brokers"));
+      awaitComparison(cluster);
       awaitRetention(cluster);
       assertThat(cluster.consume("orders")).containsExactly("a");
       assertThat(cluster.run("cluster clocks --accept").err()).contains("cannot all be right");
