@@ -8,7 +8,9 @@ import io.millrace.client.report.Topics;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.ListedTopics;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -26,6 +28,24 @@ record PlanInput(ClusterView view, Map<TopicPartition, PartitionReassignment> mo
     Map<TopicPartition, PartitionReassignment> moving =
         cluster.await(admin.listPartitionReassignments());
     return of(before, moving, ClusterView.read(cluster, admin, topics));
+  }
+
+  /** The replicas that a partition has once its move in progress, if any, has ended. */
+  List<Integer> settledReplicas(TopicPartition partition) {
+    PartitionReassignment move = moving.get(partition);
+    return move == null ? state(partition).replicas() : move.targetReplicas();
+  }
+
+  /** The number of replicas without those that a move is adding. */
+  int replicationFactor(TopicPartition partition) {
+    PartitionReassignment move = moving.get(partition);
+    return move == null
+        ? state(partition).replicas().size()
+        : move.replicas().size() - move.addingReplicas().size();
+  }
+
+  PartitionDescription state(TopicPartition partition) {
+    return Objects.requireNonNull(view.partitions().get(partition));
   }
 
   /**

@@ -2,12 +2,16 @@ package io.millrace.tools.reassign;
 
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.BrokerInfo.Condition;
+import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
+import io.millrace.health.Phrases;
 import io.millrace.metadata.placement.BalancePlanner;
 import io.millrace.metadata.placement.Host;
 import io.millrace.metadata.placement.Replicas;
+import io.millrace.protocol.TopicNames;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,15 +48,71 @@ final class PlanOptions {
       names = {"-r", "--replication-factor"},
       paramLabel = "N",
       description =
-          "Also add replicas to partitions that have fewer than N. Never lowers the factor.")
+          "Also add replicas to partitions that have fewer than N. Removes replicas only with --lower.")
   private @Nullable Integer replicationFactor;
+
+  @Option(
+      names = "--lower",
+      description =
+          "Remove replicas beyond --replication-factor, instead of balancing. Keeps in-sync replicas and the spread over racks. Needs --topic.")
+  private boolean lower;
+
+  void check() {
+    if (!lower) {
+      return;
+    }
+    if (replicationFactor == null || topics.isEmpty()) {
+      throw CommandFailure.usage("--lower needs --topic and --replication-factor");
+    }
+    for (String topic : topics) {
+      if (TopicNames.isInternal(topic)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            topic + " is an internal topic, to which the cluster would add replicas again",
+            "Lower its replication factor in the nodes' settings, and then apply a plan file.");
+      }
+    }
+  }
+
+  boolean lowers() {
+    return lower;
+  }
+
+  /** What an empty plan means. */
+  String nothingToDo() {
+    return lower
+        ? "The replication factor is " + replicationFactor + " already."
+        : "The partitions are balanced.";
+  }
+
+  /** Scripts use the factor as a minimum, so partitions with more replicas are no error. */
+  void warnOfKeptReplicas(Console console, PlanInput input) {
+    if (lower || replicationFactor == null) {
+      return;
+    }
+    int factor = replicationFactor;
+    List<String> larger =
+        input.view().partitions().keySet().stream()
+            .filter(partition -> input.settledReplicas(partition).size() > factor)
+            .map(TopicPartition::topic)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!larger.isEmpty()) {
+      console
+          .err()
+          .println(
+              "millrace: warning: the replication factor of %s stays above %d. To remove replicas, add --lower%s."
+                  .formatted(Phrases.some(larger), factor, topics.isEmpty() ? " and --topic" : ""));
+    }
+  }
 
   List<String> topics() {
     return topics;
   }
 
   boolean areGiven() {
-    return !topics.isEmpty() || !brokers.isEmpty() || replicationFactor != null;
+    return !topics.isEmpty() || !brokers.isEmpty() || replicationFactor != null || lower;
   }
 
   /**
@@ -83,12 +143,28 @@ final class PlanOptions {
       partitions.add(withMissingReplicas(move == null ? one : one.on(move.targetReplicas())));
     }
     Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+    if (lower && replicationFactor != null) {
+      ReplicaRemoval removal = new ReplicaRemoval(hosts, partitions);
+      for (int i = 0; i < partitions.size(); i++) {
+        Replicas before = partitions.get(i);
+        Replicas after = removal.lower(before, inSync(view, before), replicationFactor);
+        if (!after.equals(before)) {
+          partitions.set(i, after);
+          targets.put(partition(after), after.brokers());
+        }
+      }
+    }
     for (Replicas one : BalancePlanner.plan(hosts, partitions)) {
       targets.put(partition(one), one.brokers());
     }
     checkPlaced(partitions, targets);
     checkLeft(partitions, targets);
     return targets;
+  }
+
+  private static List<Integer> inSync(ClusterView view, Replicas one) {
+    PartitionDescription state = view.partitions().get(partition(one));
+    return state == null || !state.hasLeader() ? List.of() : state.inSyncReplicas();
   }
 
   private void checkReplicationFactor(ClusterView view) {
@@ -131,7 +207,11 @@ final class PlanOptions {
     if (brokers.isEmpty() ? isEmptied : !brokers.contains(broker.id())) {
       return Host.Use.EMPTY;
     }
-    return broker.takesReplicas() ? Host.Use.FILL : Host.Use.LEAVE;
+    if (!broker.takesReplicas()) {
+      return Host.Use.LEAVE;
+    }
+    // Balancing would copy records, although a factor is often lowered because disks are full.
+    return lower ? Host.Use.KEEP : Host.Use.FILL;
   }
 
   private static TopicPartition partition(Replicas one) {

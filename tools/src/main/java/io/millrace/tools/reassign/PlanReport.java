@@ -51,8 +51,12 @@ record PlanReport(
     Map<Integer, Long> received = received();
     long total = received.values().stream().mapToLong(Long::longValue).sum();
     long longest = received.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    return targets.size()
-        + (targets.size() == 1 ? " partition changes, " : " partitions change, ")
+    long changing =
+        targets.entrySet().stream()
+            .filter(one -> !one.getValue().equals(replicas(one.getKey())))
+            .count();
+    return changing
+        + (changing == 1 ? " partition changes, " : " partitions change, ")
         + ByteCount.text(total)
         + " to copy"
         + (total == 0

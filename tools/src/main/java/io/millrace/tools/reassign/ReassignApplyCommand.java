@@ -10,10 +10,12 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.DryRun;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.ByteCount;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,8 @@ import picocli.CommandLine.Parameters;
       "  millrace reassign apply",
       "  millrace reassign apply --brokers 1,2,3 --throttle 200M",
       "  millrace reassign apply --topic orders --replication-factor 3",
+      "  millrace reassign apply --topic orders --replication-factor 2 --lower",
+      "  millrace reassign apply plan.json --save-undo undo.json",
       "  millrace reassign apply plan.json --no-wait",
       "",
       "Producers and consumers continue during a move. The cluster runs the moves, so they continue",
@@ -49,6 +53,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
   @Mixin private Console console;
   @Mixin private DryRun dryRun;
   @Mixin private PlanOptions options;
+  @Mixin private UndoOption undo;
 
   @Parameters(
       arity = "0..1",
@@ -73,6 +78,8 @@ final class ReassignApplyCommand implements Callable<Integer> {
   public Integer call() {
     throttle = rate == null ? null : Throttle.parse(rate);
     Map<TopicPartition, List<Integer>> fromFile = file == null ? null : read(file);
+    options.check();
+    undo.check();
     try (Admin admin = cluster.admin()) {
       PlanInput input =
           PlanInput.read(
@@ -88,23 +95,20 @@ final class ReassignApplyCommand implements Callable<Integer> {
 
       Map<TopicPartition, List<Integer>> targets =
           fromFile != null ? fromFile : options.plan(view, input.moving());
-      if (targets.isEmpty() && moving.isEmpty()) {
-        console.say(
-            (fromFile == null ? "The partitions are balanced." : "The plan is empty.")
-                + " Nothing needs to move.");
-        if (throttle != null && !input.moving().isEmpty()) {
-          console
-              .err()
-              .println(
-                  "To limit the moves of other partitions, run: millrace reassign throttle "
-                      + rate);
+      options.warnOfKeptReplicas(console, input);
+      if (targets.isEmpty()) {
+        if (!dryRun.isDryRun()) {
+          undo.save(console, input, Set.of());
         }
-        return done(targets, Map.of());
+        return moving.isEmpty() ? nothingToMove(input) : awaitEarlier(admin, moving);
       }
-      if (targets.isEmpty() && !dryRun.isDryRun()) {
-        return awaitEarlier(admin, moving);
+      Map<TopicPartition, String> refused = MoveCheck.refusals(view, targets);
+      if (!refused.isEmpty()) {
+        MoveRequests.print(console, refused);
+        console.err().println("  Nothing was moved.");
+        return done(Map.of(), refused);
       }
-      TargetCheck.checkMinInSync(cluster, admin, input, targets);
+      FactorCheck.run(cluster, admin, console, input, targets, options.lowers());
       long speed = throttle == null ? Throttle.expectedSpeed(cluster, admin) : throttle;
       PlanReport report = new PlanReport(view, targets, speed);
       TargetCheck.run(cluster, admin, console, view, report.received());
@@ -113,32 +117,56 @@ final class ReassignApplyCommand implements Callable<Integer> {
       if (dryRun.stops(console, () -> preview(targets))) {
         return ExitCode.OK;
       }
-      Map<TopicPartition, Optional<List<Integer>>> requests = new TreeMap<>();
-      targets.forEach((partition, target) -> requests.put(partition, Optional.of(target)));
-      setThrottle(admin);
-      Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, requests);
-      if (throttle != null && !cluster.await(admin.listPartitionReassignments()).isEmpty()) {
-        setThrottle(admin); // it was removed if other moves ended just before these began
-      }
-      MoveRequests.print(console, refused);
-      if (refused.size() < targets.size() && !noWait) {
-        Set<TopicPartition> all = new HashSet<>(targets.keySet());
-        all.addAll(moving);
-        new ProgressWatch(cluster, console, admin, all).untilDone();
-        Map<TopicPartition, String> changed = changedByOthers(admin, targets);
-        changed.keySet().removeAll(refused.keySet());
-        MoveRequests.print(console, changed);
-        refused.putAll(changed);
-      }
-      return done(targets, refused);
+      undo.save(console, input, targets.keySet());
+      return move(admin, targets, moving);
     }
   }
 
-  private static List<String> preview(Map<TopicPartition, List<Integer>> targets) {
-    return new TreeMap<>(targets)
-        .entrySet().stream()
-            .map(one -> "keep " + one.getKey() + " only on the brokers " + one.getValue())
-            .toList();
+  private int move(
+      Admin admin, Map<TopicPartition, List<Integer>> targets, Set<TopicPartition> moving) {
+    Map<TopicPartition, Optional<List<Integer>>> requests = new TreeMap<>();
+    targets.forEach((partition, target) -> requests.put(partition, Optional.of(target)));
+    setThrottle(admin);
+    Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, requests);
+    if (throttle != null && !cluster.await(admin.listPartitionReassignments()).isEmpty()) {
+      setThrottle(admin); // it was removed if other moves ended just before these began
+    }
+    MoveRequests.print(console, refused);
+    if (refused.size() < targets.size() && !noWait) {
+      Set<TopicPartition> all = new HashSet<>(targets.keySet());
+      all.addAll(moving);
+      new ProgressWatch(cluster, console, admin, all).untilDone();
+      Map<TopicPartition, String> changed = changedByOthers(admin, targets);
+      changed.keySet().removeAll(refused.keySet());
+      MoveRequests.print(console, changed);
+      refused.putAll(changed);
+    }
+    return done(targets, refused);
+  }
+
+  private int nothingToMove(PlanInput input) {
+    console.say(
+        (file == null ? options.nothingToDo() : "The plan is empty.") + " Nothing needs to move.");
+    if (throttle != null && !input.moving().isEmpty()) {
+      console
+          .err()
+          .println(
+              "To limit the moves of other partitions, run: millrace reassign throttle " + rate);
+    }
+    return done(Map.of(), Map.of());
+  }
+
+  private List<String> preview(Map<TopicPartition, List<Integer>> targets) {
+    List<String> changes = new ArrayList<>();
+    new TreeMap<>(targets)
+        .forEach(
+            (partition, target) ->
+                changes.add("keep " + partition + " only on the brokers " + target));
+    if (throttle != null) {
+      changes.add("limit all moves to " + ByteCount.text(throttle) + "/s for each broker");
+    }
+    changes.addAll(undo.preview());
+    return changes;
   }
 
   private void setThrottle(Admin admin) {
@@ -149,14 +177,18 @@ final class ReassignApplyCommand implements Callable<Integer> {
 
   /** The partitions are balanced only when the moves of an earlier command have ended. */
   private int awaitEarlier(Admin admin, Set<TopicPartition> moving) {
-    setThrottle(admin);
     console.say("No new moves. Partitions still being moved: " + moving.size());
+    int exitCode = noWait && throttle == null ? ExitCode.NOT_HEALTHY : ExitCode.OK;
+    if (dryRun.stops(console, () -> preview(Map.of()))) {
+      return exitCode;
+    }
+    setThrottle(admin);
     if (throttle != null) {
       console.say(Throttle.describe(throttle));
     }
     if (noWait) {
       done(Map.of(), Map.of());
-      return throttle == null ? ExitCode.NOT_HEALTHY : ExitCode.OK;
+      return exitCode;
     }
     new ProgressWatch(cluster, console, admin, moving).untilDone();
     return done(Map.of(), Map.of());
@@ -166,7 +198,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
     if (options.areGiven()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "a plan in a file cannot be combined with --topic, --brokers or --replication-factor",
+          "a plan in a file cannot be combined with --topic, --brokers, --replication-factor or --lower",
           null);
     }
     try (Reader text = new StringReader(TextFiles.read(path))) {

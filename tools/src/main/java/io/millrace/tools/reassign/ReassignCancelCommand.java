@@ -1,13 +1,19 @@
 package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
+import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
+import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.config.TopicConfigs;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.DryRun;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
+import io.millrace.tools.cli.VisibleConfigs;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,13 +53,16 @@ final class ReassignCancelCommand implements Callable<Integer> {
           cancellations.put(partition, Optional.empty());
         }
       }
-      if (dryRun.stops(
-          console,
-          () ->
-              cancellations.keySet().stream()
-                  .map(one -> "cancel the move of " + one + ", and delete its new replicas")
-                  .toList())) {
-        return ExitCode.OK;
+      List<String> idle = new ArrayList<>(topics.names());
+      moving.keySet().forEach(partition -> idle.remove(partition.topic()));
+      if (!idle.isEmpty()) {
+        ListedTopics.namedOrAll(cluster, admin, idle)
+            .forEach(topic -> console.say("No partition of " + topic.name() + " is being moved."));
+      }
+      if (dryRun.isDryRun()) {
+        Map<TopicPartition, PartitionReassignment> chosen = new TreeMap<>(moving);
+        chosen.keySet().retainAll(cancellations.keySet());
+        return preview(admin, chosen);
       }
       Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, cancellations);
       MoveRequests.print(console, refused);
@@ -63,9 +72,9 @@ final class ReassignCancelCommand implements Callable<Integer> {
         answer.put("cancelled", cancelled);
         answer.put("refused", MoveRequests.lines(refused));
         console.printJson(answer);
-      } else if (cancellations.isEmpty()) {
+      } else if (moving.isEmpty() && idle.isEmpty()) {
         console.say("No partition is being moved.");
-      } else {
+      } else if (!cancellations.isEmpty()) {
         console.say("Cancelled " + cancelled + (cancelled == 1 ? " move." : " moves."));
         moving.keySet().stream()
             .filter(cancellations::containsKey)
@@ -76,6 +85,31 @@ final class ReassignCancelCommand implements Callable<Integer> {
       }
       return refused.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
+  }
+
+  private int preview(Admin admin, Map<TopicPartition, PartitionReassignment> moves) {
+    List<String> changes = new ArrayList<>();
+    Map<TopicPartition, String> refused = new TreeMap<>();
+    List<String> names = moves.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    for (TopicDescription topic : ListedTopics.describe(cluster, admin, names)) {
+      int minInSync =
+          Integer.parseInt(
+              VisibleConfigs.ofTopic(cluster, admin, topic.name())
+                  .getOrDefault(TopicConfigs.MIN_IN_SYNC.name(), "1"));
+      for (PartitionDescription state : topic.partitions()) {
+        TopicPartition partition = new TopicPartition(topic.name(), state.partition());
+        PartitionReassignment move = moves.get(partition);
+        String reason = move == null ? null : MoveCheck.cancelRefusal(state, move, minInSync);
+        if (reason != null) {
+          refused.put(partition, reason);
+        } else if (move != null) {
+          changes.add("cancel the move of " + partition + ", and delete its new replicas");
+        }
+      }
+    }
+    dryRun.stops(console, () -> changes);
+    MoveRequests.print(console, refused);
+    return refused.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private void explainRestart(String reason) {

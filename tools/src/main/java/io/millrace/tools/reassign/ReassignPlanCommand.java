@@ -33,19 +33,24 @@ final class ReassignPlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    options.check();
     try (Admin admin = cluster.admin()) {
       PlanInput input = PlanInput.read(cluster, admin, options.topics());
       ClusterView view = input.view();
       Map<TopicPartition, List<Integer>> targets = options.plan(view, input.moving());
+      options.warnOfKeptReplicas(console, input);
+      FactorCheck.run(cluster, admin, console, input, targets, options.lowers());
       if (console.json()) {
         console.printJson(PlanFile.json(targets));
       } else if (targets.isEmpty() && !input.moving().isEmpty()) {
         console.say(
             "Nothing needs to move besides the moves in progress. See: millrace reassign status");
       } else if (targets.isEmpty()) {
-        console.say("The partitions are balanced. Nothing needs to move.");
+        console.say(options.nothingToDo() + " Nothing needs to move.");
       } else {
-        new PlanReport(view, targets, Throttle.expectedSpeed(cluster, admin)).print(console);
+        PlanReport report = new PlanReport(view, targets, Throttle.expectedSpeed(cluster, admin));
+        report.print(console);
+        TargetCheck.run(cluster, admin, console, view, report.received());
         Throttle.warnOfKafkaThrottle(cluster, admin, console);
         console.say("Start the moves: millrace reassign apply, with the same options.");
       }

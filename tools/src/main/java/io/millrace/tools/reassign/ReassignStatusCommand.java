@@ -47,9 +47,16 @@ final class ReassignStatusCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       Map<TopicPartition, PartitionReassignment> moving =
           new TreeMap<>(cluster.await(admin.listPartitionReassignments()));
-      if (wait && !moving.isEmpty()) {
+      if (wait && why && console.json()) {
+        console.err().println("millrace: --why has no effect with --wait and --json");
+      }
+      // The cluster starts the moves of a drain or a new broker a few at a time.
+      while (wait && !moving.isEmpty()) {
+        if (why && !console.json()) {
+          print(admin, moving, view(admin, moving));
+        }
         new ProgressWatch(cluster, console, admin, moving.keySet()).untilDone();
-        moving = Map.of();
+        moving = new TreeMap<>(cluster.await(admin.listPartitionReassignments()));
       }
       if (moving.isEmpty()) {
         console.say("No partition is being moved.");
@@ -58,8 +65,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
         }
         return ExitCode.OK;
       }
-      List<String> topics = moving.keySet().stream().map(TopicPartition::topic).distinct().toList();
-      ClusterView view = ClusterView.read(cluster, admin, topics);
+      ClusterView view = view(admin, moving);
       if (console.json()) {
         console.printJson(json(moving, view));
       } else {
@@ -67,6 +73,11 @@ final class ReassignStatusCommand implements Callable<Integer> {
       }
       return ExitCode.OK;
     }
+  }
+
+  private ClusterView view(Admin admin, Map<TopicPartition, PartitionReassignment> moving) {
+    return ClusterView.read(
+        cluster, admin, moving.keySet().stream().map(TopicPartition::topic).distinct().toList());
   }
 
   private void print(

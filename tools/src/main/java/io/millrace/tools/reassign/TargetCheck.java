@@ -2,20 +2,13 @@ package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
-import io.millrace.client.ConfigEntry;
-import io.millrace.client.ConfigResource;
 import io.millrace.client.LogDirectory;
-import io.millrace.client.PartitionDescription;
-import io.millrace.client.PartitionReassignment;
-import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.tools.groups.GroupText;
 import io.millrace.tools.output.ByteCount;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,59 +47,6 @@ final class TargetCheck {
                 broker,
                 cluster.await(answer.exceptionally(failure -> List.of())),
                 received.getOrDefault(broker, 0L)));
-  }
-
-  /**
-   * Refuses to lower the number of a partition's replicas below {@code min.insync.replicas}.
-   * Brokers would then acknowledge records with fewer copies than that.
-   */
-  static void checkMinInSync(
-      ClusterOptions cluster,
-      Admin admin,
-      PlanInput input,
-      Map<TopicPartition, List<Integer>> targets) {
-    Map<ConfigResource, Integer> fewest = new LinkedHashMap<>();
-    targets.forEach(
-        (partition, target) -> {
-          PartitionDescription state = input.view().partitions().get(partition);
-          PartitionReassignment move = input.moving().get(partition);
-          int adding = move == null ? 0 : move.addingReplicas().size();
-          if (state != null && target.size() < state.replicas().size() - adding) {
-            fewest.merge(
-                new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()),
-                target.size(),
-                Math::min);
-          }
-        });
-    if (fewest.isEmpty()) {
-      return;
-    }
-    admin
-        .describeConfigs(List.copyOf(fewest.keySet()))
-        .forEach(
-            (topic, answer) ->
-                checkMinInSync(topic.name(), fewest.getOrDefault(topic, 0), cluster.await(answer)));
-  }
-
-  private static void checkMinInSync(String topic, int replicas, List<ConfigEntry> configs) {
-    for (ConfigEntry entry : configs) {
-      if (entry.name().equals("min.insync.replicas")
-          && entry.value() != null
-          && replicas < Integer.parseInt(entry.value().trim())) {
-        throw new CommandFailure(
-            ExitCode.FAILED,
-            "the plan leaves a partition of "
-                + topic
-                + " with "
-                + GroupText.count(replicas, "replica")
-                + ", but min.insync.replicas is "
-                + entry.value(),
-            "Nothing was moved. To do this anyway, first run: millrace configs alter --topic "
-                + topic
-                + " min.insync.replicas="
-                + replicas);
-      }
-    }
   }
 
   /** Fails if the directories of a broker are known to have less free space than it needs. */
