@@ -72,6 +72,9 @@ public record ConfigKey<T>(
     try {
       value = parser.apply(text.trim());
     } catch (NumberFormatException notANumber) {
+      if (type == ConfigType.INT && text.trim().matches("\\d+") && allowed.endsWith("or more")) {
+        throw ConfigException.badValue(name, text, allowed + ", up to " + Integer.MAX_VALUE);
+      }
       value = null;
     }
     if (value == null) {

@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "'millrace export' writes such a file. A small one:",
       "  prunePrefixes: [orders, jobs, shop]     # optional: --prune touches only such names",
       "  topics:",
-      "    orders: {partitions: 6, configs: {retention.ms: 2592000000}}",
+      "    orders: {partitions: 6, configs: {retention.ms: 30d}}",
       "  queues:",
       "    jobs: {deadLetters: true}",
       "  users:",
@@ -96,19 +97,34 @@ public final class ApplyCommand implements Callable<Integer> {
       Set<Section> pruned = prune && pruneOnly.isEmpty() ? EnumSet.allOf(Section.class) : pruneOnly;
       CallerGuard caller = CallerGuard.ask(live, cluster.properties());
       Plan plan = Plan.of(file, live, pruned, new AccessPlanner.Logins(caller, live::credentials));
+      warnOfIdleOptions(file, plan);
       for (String warning : plan.warnings()) {
         console.err().println("millrace: warning: " + Table.printable(warning));
       }
       if (confirmation.isDryRun()) {
         plan.changes().forEach(this::show);
-      } else {
-        if (!allowDataLoss) {
-          plan.refuseLosses();
-        }
+        summarize(plan);
+      }
+      if (!allowDataLoss) {
+        plan.refuseLosses();
+      }
+      if (!confirmation.isDryRun()) {
         confirmation.ask(console, plan::finalChanges);
         plan.execute(this::show);
+        summarize(plan);
       }
-      summarize(plan);
+    }
+  }
+
+  private void warnOfIdleOptions(ClusterFile file, Plan plan) {
+    if (prune && !pruneOnly.isEmpty()) {
+      plan.warn("--prune has no effect with --prune-only");
+    }
+    for (Section section : new TreeSet<>(pruneOnly)) {
+      if (!file.sections().containsKey(section)) {
+        plan.warn(
+            "--prune-only " + section + " has no effect, because the file has no such section");
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.millrace.server.coordinator.share.settings.ShareConfig;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.text.TextFiles;
 import io.millrace.tools.apply.ClusterFile.Configs;
+import io.millrace.tools.cli.ConfigUnits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -215,7 +216,7 @@ final class ClusterFileReader {
         value instanceof YamlValue.Sequence
             ? value.items().stream().map(YamlValue::text).collect(Collectors.joining(","))
             : value.numberOrText();
-    String text = LiveCluster.normalize(key, given);
+    String text = LiveCluster.normalize(key, ConfigUnits.parse(key, given));
     switch (resource.type()) {
       case TOPIC -> TopicConfigs.check(key, text);
       case GROUP -> GroupSettings.check(key, text);

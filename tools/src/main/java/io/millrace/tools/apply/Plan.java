@@ -177,8 +177,9 @@ final class Plan {
           Change.update(
                   resource.type().name().toLowerCase(Locale.ROOT),
                   resource.name().isEmpty() ? "defaults" : resource.name(),
-                  Change.differences(before, after),
+                  List.of(),
                   admin -> admin.alterConfigs(Map.of(resource, edits), false).get(resource))
+              .withConfigs(before, after)
               .losing(losses.get()));
     }
   }

@@ -118,10 +118,10 @@ final class TopicPlanner {
     List<String> details = new ArrayList<>();
     details.add("partitions: " + preview.partitions());
     details.add("replicationFactor: " + preview.replicationFactor());
-    details.addAll(Change.differences(Map.of(), configs.values()));
     plan.add(
         Change.create(
-            "topic", name, details, admin -> admin.createTopic(topic).thenAccept(created -> {})));
+                "topic", name, details, admin -> admin.createTopic(topic).thenAccept(created -> {}))
+            .withConfigs(Map.of(), configs.values()));
   }
 
   private void update(TopicDescription topic) {
@@ -158,10 +158,11 @@ final class TopicPlanner {
     if (wanted.replicationFactor() != NewTopic.BROKER_DEFAULT
         && wanted.replicationFactor() != factor) {
       String command =
-          wanted.replicationFactor() > factor
-              ? "'millrace reassign apply --topic %s --replication-factor %d'"
-                  .formatted(name, wanted.replicationFactor())
-              : "'millrace reassign apply' with a plan file";
+          "'millrace reassign apply --topic %s --replication-factor %d%s'"
+              .formatted(
+                  name,
+                  wanted.replicationFactor(),
+                  wanted.replicationFactor() < factor ? " --lower" : "");
       throw new LineException(
           wanted.line(),
           "topic %s has the replication factor %d. Changing it moves data, so first run %s"

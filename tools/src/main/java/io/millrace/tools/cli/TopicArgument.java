@@ -1,5 +1,6 @@
 package io.millrace.tools.cli;
 
+import io.millrace.api.Internal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,6 +30,12 @@ public class TopicArgument {
       paramLabel = "TOPIC",
       description = "Topic name, as in Kafka's tools.")
   private @Nullable String option;
+
+  /** Whether the command line names a topic. */
+  @Internal
+  public boolean isGiven() {
+    return argument != null || option != null;
+  }
 
   /**
    * The topic's name.

@@ -6,6 +6,7 @@ import io.millrace.client.ConfigResource;
 import io.millrace.tools.apply.ConfigLosses;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ConfigEdits;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.EachResult;
@@ -30,10 +31,11 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
-      "  millrace configs alter --topic orders retention.ms=3600000 cleanup.policy=compact,delete",
+      "  millrace configs alter --topic orders retention.ms=7d cleanup.policy=compact,delete",
       "  millrace configs alter --topic orders --delete-config retention.ms",
-      "  millrace configs alter --group billing consumer.session.timeout.ms=60000",
-      "  millrace configs alter --broker-defaults log.retention.ms=3600000",
+      "  millrace configs alter --pattern 'orders.*' retention.bytes=10GiB",
+      "  millrace configs alter --group billing consumer.session.timeout.ms=60s",
+      "  millrace configs alter --broker-defaults log.retention.ms=7d",
       "  millrace configs alter --broker-logger 1 io.millrace.replication=DEBUG",
       "",
       "Each topic, group or broker is updated atomically."
@@ -49,7 +51,7 @@ final class ConfigsAlterCommand implements Callable<Integer> {
       arity = "0..*",
       hideParamSyntax = true,
       paramLabel = "[KEY=VALUE...]",
-      description = "Configs to set.")
+      description = "Configs to set. Times and sizes may have units, such as 7d or 10GiB.")
   private Map<String, String> set = new LinkedHashMap<>();
 
   @Option(
@@ -66,25 +68,29 @@ final class ConfigsAlterCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     validateOnly |= confirmation.isDryRun();
-    List<ConfigResource> resources = options.resources();
-    if (resources.isEmpty()) {
+    options.check();
+    if (options.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "no topic, group or broker given",
-          "Use --topic, --group, --broker, --broker-defaults or --broker-logger.");
+          "Use --topic, --pattern, --group, --broker, --broker-defaults or --broker-logger.");
     }
-    List<ConfigChange> changes = new ArrayList<>();
-    set.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
-    deleted.forEach(name -> changes.add(ConfigChange.delete(name)));
+    List<ConfigChange> changes = ConfigEdits.of(console, set, deleted);
     if (changes.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "nothing to change",
           "Add KEY=VALUE to set a config, or --delete-config KEY to reset it.");
     }
-    Map<ConfigResource, List<ConfigChange>> wanted = new HashMap<>();
-    resources.forEach(resource -> wanted.put(resource, changes));
     try (Admin admin = cluster.admin()) {
+      List<ConfigResource> resources = options.resolve(cluster, admin, console);
+      ConfigEdits.checkDeleted(cluster, admin, console, resources, deleted);
+      Map<ConfigResource, List<ConfigChange>> wanted = new HashMap<>();
+      resources.forEach(resource -> wanted.put(resource, changes));
+      if (options.hasPattern()) {
+        // The user has not seen which topics match, so one refusal stops the change of all.
+        admin.alterConfigs(wanted, true).values().forEach(cluster::await);
+      }
       var losses = new ConfigLosses(cluster, admin, resources, changes);
       if (validateOnly) {
         losses.warn(console);

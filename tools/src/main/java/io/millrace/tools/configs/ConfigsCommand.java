@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
       "  millrace configs describe                            everything that was set in this"
           + " cluster",
       "  millrace configs describe --topic orders --all",
-      "  millrace configs alter --topic orders retention.ms=3600000",
-      "  millrace configs alter --broker-defaults log.retention.ms=3600000"
+      "  millrace configs alter --topic orders retention.ms=7d",
+      "  millrace configs alter --broker-defaults log.retention.ms=7d"
     })
 public final class ConfigsCommand extends CommandGroup {}

@@ -4,17 +4,22 @@ import io.millrace.client.Admin;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigEntry.Source;
 import io.millrace.client.ConfigResource;
+import io.millrace.config.Spelling;
+import io.millrace.health.Phrases;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ConfigUnits;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -34,6 +39,7 @@ import picocli.CommandLine.Parameters;
       "  millrace configs describe --topic orders             what differs from the defaults",
       "  millrace configs describe --topic orders --all",
       "  millrace configs describe --topic orders retention.ms",
+      "  millrace configs describe --pattern 'orders|payments' retention.ms",
       "  millrace configs describe --broker 1",
       "  millrace configs describe --broker-logger 1 root io.millrace",
       "",
@@ -58,10 +64,19 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<ConfigResource> named = options.resources();
+    options.check();
+    Set<String> known = new HashSet<>();
     Table table = new Table("RESOURCE", "CONFIG", "VALUE", "SET BY");
     int found = 0;
     try (Admin admin = cluster.admin()) {
+      List<ConfigResource> named = options.resolve(cluster, admin, console);
+      if (all && !keys.isEmpty()) {
+        console.err().println("millrace: --all has no effect with the names of configs");
+      } else if (all && named.contains(ConfigResource.brokerDefaults())) {
+        console
+            .err()
+            .println("millrace: --all has no effect with --broker-defaults; use --broker ID");
+      }
       List<ConfigResource> resources = named.isEmpty() ? everything(admin) : named;
       Map<ConfigResource, CompletableFuture<List<ConfigEntry>>> answers =
           admin.describeConfigs(resources);
@@ -69,6 +84,7 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
         List<ConfigEntry> entries = new ArrayList<>(cluster.await(answers.get(resource)));
         entries.sort(Comparator.comparing(ConfigEntry::name));
         for (ConfigEntry entry : entries) {
+          known.add(entry.name());
           if (isWanted(resource, entry, !named.isEmpty())) {
             found++;
             print(table, resource, entry);
@@ -76,18 +92,29 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
         }
       }
     }
-    if (found == 0 && !keys.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
-          "no config named " + String.join(" or ", keys),
-          "To see all names, use --all. To choose a topic: --topic " + keys.get(0));
-    }
     if (!table.isEmpty()) {
       console.print(table);
-    } else if (found == 0) {
-      console.say("Nothing is set, so all values are defaults. To see them, use --all.");
+    } else if (found == 0 && keys.isEmpty()) {
+      console.say(
+          "Nothing is set, so all values are defaults." + (all ? "" : " To see them, use --all."));
     }
+    requireKeys(known);
     return ExitCode.OK;
+  }
+
+  private void requireKeys(Set<String> known) {
+    List<String> missing = keys.stream().filter(key -> !known.contains(key)).toList();
+    if (missing.isEmpty()) {
+      return;
+    }
+    String advice = Spelling.advice(missing.get(0), known);
+    throw new CommandFailure(
+        ExitCode.FAILED,
+        "found no config named " + String.join(" or ", missing),
+        advice != null
+            ? Phrases.capitalized(advice)
+            : "To see all names, use --all."
+                + (options.isEmpty() ? " To choose a topic: --topic " + missing.get(0) : ""));
   }
 
   private List<ConfigResource> everything(Admin admin) {
@@ -126,7 +153,7 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
   }
 
   private void print(Table table, ConfigResource resource, ConfigEntry entry) {
-    String value = entry.sensitive() ? "(hidden)" : String.valueOf(entry.value());
+    String value = entry.sensitive() ? "(hidden)" : ConfigUnits.show(entry.name(), entry.value());
     if (!console.json()) {
       table.row(text(resource), entry.name(), value, text(entry.source()));
       return;

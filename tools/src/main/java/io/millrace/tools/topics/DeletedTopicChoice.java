@@ -2,6 +2,7 @@ package io.millrace.tools.topics;
 
 import io.millrace.client.DeletedTopic;
 import io.millrace.client.MillraceException;
+import io.millrace.config.Spelling;
 import io.millrace.protocol.ErrorCode;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -73,13 +74,16 @@ final class DeletedTopicChoice {
             .filter(topic -> id == null || topic.topicId().toString().equals(id))
             .toList();
     if (chosen.isEmpty()) {
+      String nearest = Spelling.nearest(name, all.stream().map(DeletedTopic::name).toList());
       throw new MillraceException(
           ErrorCode.INVALID_REQUEST,
           "no deleted topic '"
               + name
               + "'"
               + (id == null ? "" : " with the id " + id)
-              + " is in its grace period. To see those that are: millrace topics list --deleted");
+              + " is in its grace period."
+              + (nearest == null || nearest.equals(name) ? "" : " Did you mean " + nearest + "?")
+              + " To see those that are: millrace topics list --deleted");
     }
     return chosen;
   }

@@ -6,15 +6,21 @@ import io.millrace.client.ConfigResource;
 import io.millrace.tools.apply.ConfigLosses;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ConfigEdits;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.EachResult;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArgument;
+import io.millrace.tools.cli.TopicPattern;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +34,9 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace topics alter orders --partitions 12",
-      "  millrace topics alter orders --config retention.ms=3600000 --config max.message.bytes=2097152",
+      "  millrace topics alter orders --config retention.ms=7d --config max.message.bytes=2MiB",
       "  millrace topics alter orders --delete-config retention.ms",
+      "  millrace topics alter --pattern 'orders.*' --config retention.bytes=10GiB",
       "",
       "After partitions are added, records with the same key can go to another partition than before.",
       "The number of partitions cannot be reduced."
@@ -40,6 +47,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
   @Mixin private Console console;
   @Mixin private Confirmation confirmation;
   @Mixin private TopicArgument topicArgument;
+  @Mixin private TopicPattern pattern;
 
   @Option(
       names = {"-p", "--partitions"},
@@ -50,12 +58,14 @@ final class TopicsAlterCommand implements Callable<Integer> {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "KEY=VALUE",
-      description = "Topic config to set. Can be repeated.")
+      description = "Topic config to set, such as retention.ms=7d. Can be repeated.")
   private Map<String, String> configs = new LinkedHashMap<>();
 
   @Option(
       names = "--delete-config",
-      paramLabel = "KEY",
+      paramLabel = "KEY[,KEY...]",
+      hideParamSyntax = true,
+      split = ",",
       description = "Topic config to reset to its default. Can be repeated.")
   private List<String> deletedConfigs = new ArrayList<>();
 
@@ -64,31 +74,81 @@ final class TopicsAlterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String topic = topicArgument.name();
+    pattern.check(topicArgument.isGiven());
+    List<String> named = pattern.isGiven() ? List.of() : List.of(topicArgument.name());
     validateOnly |= confirmation.isDryRun();
-    List<ConfigChange> changes = new ArrayList<>();
-    configs.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
-    deletedConfigs.forEach(name -> changes.add(ConfigChange.delete(name)));
+    List<ConfigChange> changes = ConfigEdits.of(console, configs, deletedConfigs);
     if (partitions == null && changes.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE, "nothing to change", "Use --partitions, --config or --delete-config.");
     }
     try (Admin admin = cluster.admin()) {
-      var losses = new ConfigLosses(cluster, admin, List.of(ConfigResource.topic(topic)), changes);
+      List<String> topics = pattern.isGiven() ? pattern.require(cluster, admin) : named;
+      List<ConfigResource> resources = topics.stream().map(ConfigResource::topic).toList();
+      ConfigEdits.checkDeleted(cluster, admin, console, resources, deletedConfigs);
+      Map<ConfigResource, List<ConfigChange>> edits = new LinkedHashMap<>();
+      if (!changes.isEmpty()) {
+        resources.forEach(resource -> edits.put(resource, changes));
+      }
+      Map<String, Integer> growth = growth(admin, topics);
+      // A mistake in one of several steps must not leave the other steps done.
+      if (validateOnly || edits.size() + growth.size() > 1) {
+        send(admin, topics, edits, growth, true, topic -> {});
+      }
+      var losses = new ConfigLosses(cluster, admin, resources, changes);
       if (validateOnly) {
         losses.warn(console);
+        topics.forEach(this::report);
       } else {
         confirmation.ask(console, losses::find);
-      }
-      // Configs first: if one is rejected, no partition has been added.
-      if (!changes.isEmpty()) {
-        ConfigResource resource = ConfigResource.topic(topic);
-        cluster.await(admin.alterConfigs(Map.of(resource, changes), validateOnly).get(resource));
-      }
-      if (partitions != null) {
-        cluster.await(admin.createPartitions(Map.of(topic, partitions), validateOnly).get(topic));
+        send(admin, topics, edits, growth, false, this::report);
       }
     }
+    return ExitCode.OK;
+  }
+
+  /** The new numbers of partitions. A pattern may match topics that have that number already. */
+  private Map<String, Integer> growth(Admin admin, List<String> topics) {
+    Map<String, Integer> growth = new LinkedHashMap<>();
+    if (partitions == null) {
+      return growth;
+    }
+    for (String topic : topics) {
+      growth.put(topic, partitions);
+    }
+    if (pattern.isGiven()) {
+      ListedTopics.describe(cluster, admin, topics)
+          .forEach(topic -> growth.remove(topic.name(), topic.partitions().size()));
+    }
+    return growth;
+  }
+
+  private void send(
+      Admin admin,
+      List<String> topics,
+      Map<ConfigResource, List<ConfigChange>> edits,
+      Map<String, Integer> growth,
+      boolean onlyValidates,
+      Consumer<String> onDone) {
+    Map<ConfigResource, CompletableFuture<Void>> configured =
+        edits.isEmpty() ? Map.of() : admin.alterConfigs(edits, onlyValidates);
+    EachResult.report(
+        console,
+        topics,
+        topic -> {
+          // Configs first: if one is rejected, no partition has been added.
+          if (!edits.isEmpty()) {
+            cluster.await(configured.get(ConfigResource.topic(topic)));
+          }
+          Integer count = growth.get(topic);
+          if (count != null) {
+            cluster.await(admin.createPartitions(Map.of(topic, count), onlyValidates).get(topic));
+          }
+          onDone.accept(topic);
+        });
+  }
+
+  private void report(String topic) {
     if (console.json()) {
       Map<String, Object> answer = new LinkedHashMap<>();
       answer.put("topic", topic);
@@ -97,6 +157,5 @@ final class TopicsAlterCommand implements Callable<Integer> {
     } else {
       console.say((validateOnly ? "Would alter topic " : "Altered topic ") + topic + ".");
     }
-    return ExitCode.OK;
   }
 }

@@ -24,6 +24,6 @@ import picocli.CommandLine.Command;
     footer = {
       "  millrace topics create orders --partitions 6 --replication-factor 3",
       "  millrace topics describe orders",
-      "  millrace topics alter orders --partitions 12 --config retention.ms=86400000"
+      "  millrace topics alter orders --partitions 12 --config retention.ms=7d"
     })
 public final class TopicsCommand extends CommandGroup {}

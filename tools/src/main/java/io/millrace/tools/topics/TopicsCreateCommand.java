@@ -7,6 +7,7 @@ import io.millrace.client.NewTopic;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ConfigUnits;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TopicArgument;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace topics create orders",
-      "  millrace topics create orders --partitions 6 --replication-factor 3 --config retention.ms=86400000",
+      "  millrace topics create orders --partitions 6 --replication-factor 3 --config retention.ms=7d",
       "  millrace topics create orders --replica-assignment 1:2,2:3,3:1"
     })
 final class TopicsCreateCommand implements Callable<Integer> {
@@ -60,7 +61,7 @@ final class TopicsCreateCommand implements Callable<Integer> {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "KEY=VALUE",
-      description = "Topic config, such as retention.ms=86400000. Can be repeated.")
+      description = "Topic config, such as retention.ms=7d. Can be repeated.")
   private Map<String, String> configs = new LinkedHashMap<>();
 
   @Option(names = "--if-not-exists", description = "Succeed if the topic already exists.")
@@ -98,13 +99,14 @@ final class TopicsCreateCommand implements Callable<Integer> {
             "--replica-assignment cannot be combined with --partitions or --replication-factor",
             null);
       }
-      return NewTopic.of(topic, parseAssignment(replicaAssignment)).withConfigs(configs);
+      return NewTopic.of(topic, parseAssignment(replicaAssignment))
+          .withConfigs(ConfigUnits.parse(configs));
     }
     return NewTopic.of(
             topic,
             atLeastOne("--partitions", partitions),
             atLeastOne("--replication-factor", replicationFactor))
-        .withConfigs(configs);
+        .withConfigs(ConfigUnits.parse(configs));
   }
 
   private static int atLeastOne(String flag, @Nullable Integer value) {

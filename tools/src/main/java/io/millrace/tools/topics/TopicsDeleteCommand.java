@@ -2,20 +2,24 @@ package io.millrace.tools.topics;
 
 import io.millrace.client.Admin;
 import io.millrace.client.MillraceException;
+import io.millrace.client.TopicDescription;
 import io.millrace.health.Phrases;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.server.handler.InternalTopics;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.EachResult;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TopicArguments;
-import java.util.ArrayList;
+import io.millrace.tools.cli.TopicPattern;
+import io.millrace.tools.cli.VisibleConfigs;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +37,7 @@ import picocli.CommandLine.Option;
       "  millrace topics delete orders",
       "  millrace topics delete orders --dry-run",
       "  millrace topics delete orders --if-exists",
+      "  millrace topics delete --pattern 'orders.*' --dry-run",
       "",
       "During the grace period, 'millrace topics undelete orders' brings the topic back. It lasts one minute by default; the broker config delete.topic.grace.ms changes that."
     })
@@ -42,15 +47,25 @@ final class TopicsDeleteCommand implements Callable<Integer> {
   @Mixin private Console console;
   @Mixin private Confirmation confirmation;
   @Mixin private TopicArguments topicArguments;
+  @Mixin private TopicPattern pattern;
 
-  @Option(names = "--if-exists", description = "Succeed if the topic does not exist.")
+  @Option(
+      names = "--if-exists",
+      description = "Succeed if the topic does not exist, or if no topic matches.")
   private boolean ifExists;
 
   @Override
   public Integer call() {
-    List<String> topics = topicArguments.required();
+    pattern.check(!topicArguments.names().isEmpty());
+    List<String> named = pattern.isGiven() ? List.of() : topicArguments.required();
     try (Admin admin = cluster.admin()) {
-      if (confirmation.stops(console, () -> preview(admin, topics))) {
+      // The pattern is resolved once, so a topic that appears during the question is not deleted.
+      List<String> topics = pattern.isGiven() ? matching(admin) : named;
+      if (topics.isEmpty()) {
+        pattern.warnOfNoMatch(console, List.of());
+        return ExitCode.OK;
+      }
+      if (TopicPreviews.stops(confirmation, console, topics, () -> previews(admin, topics))) {
         return ExitCode.OK;
       }
       Map<String, CompletableFuture<Void>> answers = admin.deleteTopics(topics);
@@ -59,22 +74,38 @@ final class TopicsDeleteCommand implements Callable<Integer> {
     }
   }
 
-  private List<String> preview(Admin admin, List<String> topics) {
-    List<String> changes = new ArrayList<>();
-    var answers = admin.describeTopics(topics);
-    for (String topic : topics) {
-      try {
-        int partitions = cluster.await(answers.get(topic)).partitions().size();
-        changes.add(
-            "delete topic %s with all records in its %s. After the grace period, that cannot be undone"
-                .formatted(topic, Phrases.count(partitions, "partition")));
-      } catch (MillraceException e) {
-        if (!ifExists || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-          throw e;
-        }
-      }
+  private List<String> matching(Admin admin) {
+    return ifExists ? pattern.find(cluster, admin) : pattern.require(cluster, admin);
+  }
+
+  private Function<String, List<String>> previews(Admin admin, List<String> topics) {
+    if ("false"
+        .equalsIgnoreCase(VisibleConfigs.ofAnyBroker(cluster, admin).get("delete.topic.enable"))) {
+      throw new MillraceException(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
     }
-    return changes;
+    var answers = admin.describeTopics(topics);
+    return topic -> preview(topic, answers.get(topic));
+  }
+
+  private List<String> preview(String topic, @Nullable CompletableFuture<TopicDescription> answer) {
+    if (InternalTopics.isInternal(topic)) {
+      var refusal = InternalTopics.refusal(topic, "delete");
+      throw new MillraceException(refusal.error(), String.valueOf(refusal.message()));
+    }
+    try {
+      int partitions = cluster.await(answer).partitions().size();
+      return List.of(
+          "delete topic %s with all records in its %s. After the grace period, that cannot be undone"
+              .formatted(topic, Phrases.count(partitions, "partition")));
+    } catch (MillraceException e) {
+      if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        throw e;
+      }
+      if (!ifExists) {
+        throw new MillraceException(e.error(), "topic " + topic + " does not exist");
+      }
+      return List.of();
+    }
   }
 
   private void report(String topic, @Nullable CompletableFuture<Void> result) {

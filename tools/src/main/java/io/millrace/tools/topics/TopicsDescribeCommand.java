@@ -11,10 +11,12 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.report.Moves;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.ConfigUnits;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
+import io.millrace.tools.cli.TopicPattern;
 import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
 import io.millrace.tools.transactions.HeldPartition;
@@ -45,6 +47,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace topics describe orders",
+      "  millrace topics describe --pattern 'orders|payments'",
       "  millrace topics describe --under-replicated-partitions",
       "  millrace topics describe orders --all-configs",
       "",
@@ -55,6 +58,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
   @Mixin private TopicArguments topics;
+  @Mixin private TopicPattern pattern;
 
   @Option(
       names = "--under-replicated-partitions",
@@ -75,8 +79,12 @@ final class TopicsDescribeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<String> names = topics.names();
+    pattern.check(!names.isEmpty());
     try (Admin admin = cluster.admin()) {
-      List<TopicDescription> wanted = ListedTopics.namedOrAll(cluster, admin, names);
+      List<TopicDescription> wanted =
+          pattern.isGiven()
+              ? ListedTopics.describe(cluster, admin, pattern.require(cluster, admin))
+              : ListedTopics.namedOrAll(cluster, admin, names);
       if (wanted.isEmpty()) {
         console.say("No topics. Create one: millrace topics create orders");
         return ExitCode.OK;
@@ -208,7 +216,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
     if (!configs.isEmpty()) {
       console.say(
           configs.stream()
-              .map(entry -> entry.name() + "=" + entry.value())
+              .map(entry -> entry.name() + "=" + ConfigUnits.show(entry.name(), entry.value()))
               .sorted()
               .collect(Collectors.joining("  ", "Configs ", "")));
     }

@@ -1,13 +1,17 @@
 package io.millrace.tools.topics;
 
 import io.millrace.client.Admin;
+import io.millrace.client.DeletedTopic;
+import io.millrace.client.DeletedTopics;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.report.Moves;
+import io.millrace.protocol.TopicNames;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
+import io.millrace.tools.cli.TopicPattern;
 import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
 import java.util.LinkedHashMap;
@@ -25,14 +29,12 @@ import picocli.CommandLine.Option;
     description = "Lists topics.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
-    footer = {
-      "  millrace topics list",
-      "  millrace topics list --names | xargs millrace topics describe"
-    })
+    footer = {"  millrace topics list", "  millrace topics list --pattern 'orders.*' --names"})
 final class TopicsListCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
+  @Mixin private TopicPattern pattern;
 
   @Option(
       names = "--exclude-internal",
@@ -50,17 +52,26 @@ final class TopicsListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    pattern.check(false);
+    if (namesOnly && console.json()) {
+      console.err().println("millrace: --names has no effect with --json");
+    }
     try (Admin admin = cluster.admin()) {
       if (deleted) {
-        DeletedTopicTable.print(cluster.await(admin.describeDeletedTopics()), console, namesOnly);
+        printDeleted(cluster.await(admin.describeDeletedTopics()));
         return ExitCode.OK;
       }
-      List<String> names =
+      List<String> all =
           cluster.await(admin.listTopics()).stream()
-              .filter(topic -> !(excludeInternal && topic.internal()))
+              .filter(topic -> !(skipsInternal() && topic.internal()))
               .map(TopicListing::name)
               .sorted()
               .toList();
+      List<String> names = all.stream().filter(pattern::matches).toList();
+      if (names.isEmpty() && pattern.isGiven()) {
+        pattern.warnOfNoMatch(console, all);
+        return ExitCode.OK;
+      }
       if (namesOnly && !console.json()) {
         names.forEach(console::say);
         return ExitCode.OK;
@@ -71,6 +82,23 @@ final class TopicsListCommand implements Callable<Integer> {
           topics.stream().map(moves.join()::withoutAddedReplicas).toList(),
           HealthLookup.warnIfStale(admin, topics, console));
       return ExitCode.OK;
+    }
+  }
+
+  private boolean skipsInternal() {
+    return excludeInternal || pattern.isGiven();
+  }
+
+  private void printDeleted(DeletedTopics all) {
+    List<DeletedTopic> topics =
+        all.topics().stream()
+            .filter(topic -> !(skipsInternal() && TopicNames.isInternal(topic.name())))
+            .filter(topic -> pattern.matches(topic.name()))
+            .toList();
+    if (topics.isEmpty() && pattern.isGiven()) {
+      pattern.warnOfNoMatch(console, all.topics().stream().map(DeletedTopic::name).toList());
+    } else {
+      DeletedTopicTable.print(new DeletedTopics(topics, all.silentBrokers()), console, namesOnly);
     }
   }
 

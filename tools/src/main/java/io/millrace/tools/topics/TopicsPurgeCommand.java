@@ -40,7 +40,7 @@ final class TopicsPurgeCommand implements Callable<Integer> {
     List<String> names = topicArguments.required();
     try (Admin admin = cluster.admin()) {
       List<DeletedTopic> all = cluster.await(admin.listDeletedTopics());
-      if (confirmation.stops(console, () -> preview(all, names))) {
+      if (TopicPreviews.stops(confirmation, console, names, () -> name -> preview(all, name))) {
         return ExitCode.OK;
       }
       EachResult.report(console, names, name -> purge(admin, all, name));
@@ -48,9 +48,8 @@ final class TopicsPurgeCommand implements Callable<Integer> {
     }
   }
 
-  private List<String> preview(List<DeletedTopic> all, List<String> names) {
-    return names.stream()
-        .flatMap(name -> choice.toPurge(all, name).stream())
+  private List<String> preview(List<DeletedTopic> all, String name) {
+    return choice.toPurge(all, name).stream()
         .map(
             topic ->
                 "erase the deleted topic %s (%s) with %s for good"

@@ -1,10 +1,12 @@
 package io.millrace.tools.topics;
 
 import io.millrace.client.Admin;
+import io.millrace.client.LinkDescription;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.TopicPartition;
 import io.millrace.concurrent.Clock;
+import io.millrace.protocol.TopicNames;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
@@ -12,6 +14,7 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TimeArgument;
 import io.millrace.tools.cli.TopicArgument;
+import io.millrace.tools.cli.VisibleConfigs;
 import io.millrace.tools.groups.GroupText;
 import io.millrace.tools.output.Table;
 import java.time.Duration;
@@ -97,6 +100,7 @@ final class TopicsTruncateCommand implements Callable<Integer> {
         time == null ? OffsetSpec.latest() : OffsetSpec.forTimestamp(Math.max(0, time));
     try (Admin admin = cluster.admin()) {
       List<Truncation> plan = plan(admin, partitions(admin, name), limit);
+      checkAllowed(admin, name);
       String records =
           GroupText.count(
               plan.stream().mapToLong(one -> one.newStart() - one.oldStart()).sum(), "record");
@@ -117,6 +121,32 @@ final class TopicsTruncateCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       return truncate(admin, plan);
+    }
+  }
+
+  /**
+   * Brokers cannot validate a deletion of records without making it, so this repeats their rules.
+   */
+  private void checkAllowed(Admin admin, String name) {
+    if (TopicNames.isInternal(name)) {
+      throw new CommandFailure(name + " is an internal topic, whose records cannot be deleted");
+    }
+    String policy = VisibleConfigs.ofTopic(cluster, admin, name).getOrDefault("cleanup.policy", "");
+    if (policy.contains("compact") && !policy.contains("delete")) {
+      throw new CommandFailure(
+          "the cleanup.policy of "
+              + name
+              + " does not include 'delete', so its records cannot be deleted");
+    }
+    if (confirmation.isDryRun()) {
+      for (LinkDescription link :
+          cluster.await(admin.listLinks().exceptionally(failure -> List.of()))) {
+        if (link.topics().stream()
+            .anyMatch(one -> one.name().equals(name) && !one.state().acceptsWrites())) {
+          throw new CommandFailure(
+              name + " is a mirror of link " + link.name() + ", so its records cannot be deleted");
+        }
+      }
     }
   }
 

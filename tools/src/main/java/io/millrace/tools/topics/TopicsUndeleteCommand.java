@@ -3,8 +3,10 @@ package io.millrace.tools.topics;
 import io.millrace.client.Admin;
 import io.millrace.client.DeletedTopic;
 import io.millrace.client.MillraceException;
+import io.millrace.client.TopicListing;
 import io.millrace.health.Phrases;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,8 +75,7 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
     }
     try (Admin admin = cluster.admin()) {
       List<DeletedTopic> all = cluster.await(admin.listDeletedTopics());
-      if (dryRun.stops(
-          console, () -> names.stream().map(name -> preview(choice.one(all, name))).toList())) {
+      if (TopicPreviews.stops(dryRun, console, names, () -> previews(admin, all))) {
         return ExitCode.OK;
       }
       EachResult.report(
@@ -88,19 +90,45 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
     }
   }
 
-  private String preview(DeletedTopic topic) {
+  private Function<String, List<String>> previews(Admin admin, List<DeletedTopic> all) {
+    List<String> existing =
+        cluster.await(admin.listTopics()).stream().map(TopicListing::name).toList();
+    return name -> List.of(preview(choice.one(all, name), existing));
+  }
+
+  private String preview(DeletedTopic topic, List<String> existing) {
+    check(topic);
+    String name = newName == null ? topic.name() : newName;
+    if (!replace && existing.contains(name)) {
+      throw nameTaken(topic);
+    }
+    for (String other : existing) {
+      if (!other.equals(name) && other.replace('.', '_').equals(name.replace('.', '_'))) {
+        throw new MillraceException(
+            ErrorCode.INVALID_TOPIC_EXCEPTION,
+            "topic " + name + " collides with " + other + ", which differs only in '.' and '_'");
+      }
+    }
     return "bring back topic %s (%s)".formatted(topic.name(), topic.topicId())
         + (newName == null ? "" : " as " + newName)
         + (replace ? ", and delete any topic that has taken its name" : "");
   }
 
-  private List<Integer> undelete(Admin admin, DeletedTopic topic) {
+  private void check(DeletedTopic topic) {
+    String problem = newName == null ? null : TopicNames.problem(newName);
+    if (problem != null) {
+      throw new MillraceException(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
+    }
     if (replace && topic.reason() == DeletedTopic.Reason.SUPERSEDED && !choice.hasId()) {
       throw new MillraceException(
           ErrorCode.INVALID_REQUEST,
           "these are only former logs of some partitions of '%s'. To read them, use --as. To let them replace the whole topic, add --id %s."
               .formatted(topic.name(), topic.topicId()));
     }
+  }
+
+  private List<Integer> undelete(Admin admin, DeletedTopic topic) {
+    check(topic);
     try {
       return cluster.await(
           newName == null
@@ -110,14 +138,18 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
       if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw e;
       }
-      throw new MillraceException(
-          ErrorCode.INVALID_REQUEST,
-          newName != null
-              ? "a topic named '" + newName + "' exists. Choose another name."
-              : "a new topic has taken the name '"
-                  + topic.name()
-                  + "'. To delete the new topic and bring back the old one, add --replace. To have both, add --as NAME.");
+      throw nameTaken(topic);
     }
+  }
+
+  private MillraceException nameTaken(DeletedTopic topic) {
+    return new MillraceException(
+        ErrorCode.INVALID_REQUEST,
+        newName != null
+            ? "a topic named '" + newName + "' exists. Choose another name."
+            : "a new topic has taken the name '"
+                + topic.name()
+                + "'. To delete the new topic and bring back the old one, add --replace. To have both, add --as NAME.");
   }
 
   /**

@@ -108,6 +108,36 @@ class ApplyCommandTest {
   }
 
   @Test
+  void units_meanTheSameAsNumbers() throws IOException {
+    String file = "topics: {a: {configs: {retention.ms: 7d, retention.bytes: 10 GiB}}}";
+
+    assertThat(apply(file, "--dry-run", "--json")).contains("\"retention.ms: 604800000\"");
+    assertThat(apply(file)).contains("604800000 (7d)", "10737418240 (10GiB)");
+    assertThat(apply(file.replace("7d", "604800000"))).isEqualTo("Nothing to change.\n");
+    assertThat(refused(file.replace("7d", "1d"))).contains("from 604800000 to 86400000 ms");
+  }
+
+  @Test
+  void dryRun_showsALoss_andFailsLikeTheRealRun() throws IOException {
+    apply("topics: {a: }");
+
+    Ended ended = run("topics:", "--prune", "--dry-run");
+
+    assertThat(ended.out()).contains("- topic a");
+    assertThat(ended.code()).isOne();
+    assertThat(ended.err()).isEqualTo(refused("topics:", "--prune"));
+    assertThat(apply("topics:", "--prune", "--dry-run", "--allow-data-loss"))
+        .contains("Would make 1 change.");
+    assertThat(node.run("topics list --names").out().lines()).contains("a");
+  }
+
+  @Test
+  void pruneOptionsWithoutEffect_areNamed() throws IOException {
+    assertThat(run("topics:", "--prune", "--prune-only", "users").err())
+        .contains("--prune has no effect", "--prune-only users has no effect");
+  }
+
+  @Test
   void changedValues_areUpdated() throws IOException {
     apply(FULL);
     Files.writeString(directory.resolve("password"), "second");

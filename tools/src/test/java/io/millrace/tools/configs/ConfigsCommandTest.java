@@ -2,6 +2,7 @@ package io.millrace.tools.configs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
@@ -36,23 +37,25 @@ class ConfigsCommandTest {
     String describe = "configs describe --topic orders retention.ms segment.ms";
     run("topics create orders");
     assertThat(run(describe))
-        .containsPattern("topic orders +retention.ms +1000000 +file")
-        .containsPattern("topic orders +segment.ms +\\d+ +default");
+        .containsPattern("topic orders +retention.ms +1000000 \\(16min40s\\) +file")
+        .containsPattern("topic orders +segment.ms +\\d+ .* default");
 
     run("configs alter --broker-defaults log.retention.ms=2000000");
-    assertThat(run(describe)).containsPattern("retention.ms +2000000 +broker defaults");
+    assertThat(run(describe))
+        .containsPattern("retention.ms +2000000 \\(33min20s\\) +broker defaults");
     run("configs alter --broker 1 log.retention.ms=3000000");
-    assertThat(run(describe)).containsPattern("retention.ms +3000000 +broker\\R");
+    assertThat(run(describe)).containsPattern("retention.ms +3000000 \\(50min\\) +broker\\R");
     run("configs alter --topic orders retention.ms=4000000");
     assertThat(run("configs describe"))
-        .containsPattern("broker defaults +log.retention.ms +2000000 +broker defaults")
-        .containsPattern("broker 1 +log.retention.ms +3000000 +broker\\R")
-        .containsPattern("topic orders +retention.ms +4000000 +topic")
+        .containsPattern(
+            "broker defaults +log.retention.ms +2000000 \\(33min20s\\) +broker defaults")
+        .containsPattern("broker 1 +log.retention.ms +3000000 \\(50min\\) +broker\\R")
+        .containsPattern("topic orders +retention.ms +4000000 \\(1h6min40s\\) +topic")
         .doesNotContain("segment.ms");
 
     run("configs alter --broker 1 --delete-config log.retention.ms");
     assertThat(run("configs describe --broker 1"))
-        .containsPattern("broker 1 +log.retention.ms +2000000 +broker defaults");
+        .containsPattern("broker 1 +log.retention.ms +2000000 \\(33min20s\\) +broker defaults");
   }
 
   @Test
@@ -60,10 +63,10 @@ class ConfigsCommandTest {
     String describe = "configs describe --group billing consumer.session.timeout.ms";
 
     run("configs alter --group billing consumer.session.timeout.ms=50000");
-    assertThat(run(describe)).containsPattern("group billing .* 50000 +group");
+    assertThat(run(describe)).containsPattern("group billing .* 50000 \\(50s\\) +group");
 
     run("configs alter --group billing --delete-config consumer.session.timeout.ms");
-    assertThat(run(describe)).containsPattern("group billing .* 45000 +default");
+    assertThat(run(describe)).containsPattern("group billing .* 45000 \\(45s\\) +default");
   }
 
   @Test
@@ -96,6 +99,38 @@ class ConfigsCommandTest {
 
     run("configs alter --broker-logger 1 --delete-config " + name);
     assertThat(logger.isTraceEnabled()).isFalse();
+  }
+
+  @Test
+  void units_areStoredAsNumbers_andShownOnlyInText() {
+    run("topics create sized -c retention.ms=7d");
+    run("topics alter sized -c max.message.bytes=2MiB");
+    run("configs alter --topic sized retention.bytes=10GiB");
+
+    assertThat(run("topics describe sized"))
+        .contains("=604800000 (7d)", "=2097152 (2MiB)", "=10737418240 (10GiB)");
+    assertThat(run("topics describe sized --json")).contains("\"604800000\"");
+    assertThat(run("configs describe --topic sized --json")).contains("\"10737418240\"");
+    assertThat(refusal("--topic sized max.message.bytes=10GiB")).contains("2147483647");
+  }
+
+  @Test
+  void mistypedNames_areReportedWithTheNearestName() {
+    run("topics create typos");
+    run("groups reset-offsets shipping -t typos --to-earliest --execute");
+
+    assertThat(refusal("--topic typos --delete-config retension.ms"))
+        .contains("Did you mean retention.ms?");
+    assertThat(refusal("--broker-defaults --delete-config log.retension.ms"))
+        .contains("Did you mean log.retention.ms?");
+    Ended described = node.run("configs describe --topic typos segment.ms retension.ms");
+    assertThat(described.code()).isOne();
+    assertThat(described.out()).contains("segment.ms");
+    assertThat(described.err()).contains("Did you mean retention.ms?");
+    Await.eventually(
+        () ->
+            assertThat(node.run("configs describe --group shiping").err())
+                .contains("Did you mean shipping?"));
   }
 
   private static String run(String command) {
