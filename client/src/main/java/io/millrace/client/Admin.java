@@ -381,6 +381,13 @@ public interface Admin extends AutoCloseable {
     return CompletableFuture.failedFuture(new UnsupportedOperationException("updateFeature"));
   }
 
+  /** Fails if {@link #updateFeature} would fail, and changes nothing. */
+  default CompletableFuture<Void> validateFeatureUpdate(
+      String feature, short level, boolean downgrade) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("validateFeatureUpdate"));
+  }
+
   /**
    * Removes a voter from the metadata quorum. Fails with {@code VOTER_NOT_FOUND} if it is not a
    * voter.
@@ -737,6 +744,11 @@ public interface Admin extends AutoCloseable {
   /** Replaces the settings of a link. The source must be the same cluster, and mirrors stay. */
   default CompletableFuture<LinkPlan> alterLink(NewLink link) {
     return CompletableFuture.failedFuture(new UnsupportedOperationException("alterLink"));
+  }
+
+  /** Fails if {@link #alterLink} would fail, and changes nothing. */
+  default CompletableFuture<LinkPlan> validateLinkChange(NewLink link) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("validateLinkChange"));
   }
 
   /** Describes all links, with the topics and groups that the user may describe. */

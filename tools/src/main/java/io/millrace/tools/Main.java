@@ -4,6 +4,7 @@ import io.millrace.tools.cli.ArgumentFiles;
 import io.millrace.tools.cli.DurationOptions;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.FailureReporter;
+import io.millrace.tools.cli.IgnoredOptions;
 import io.millrace.tools.cli.StopSignal;
 import io.millrace.tools.cli.UsageReporter;
 import io.millrace.tools.input.ProcessText;
@@ -73,6 +74,7 @@ public final class Main {
       throw new CommandLine.ExecutionException(
           parsed.commandSpec().commandLine(), "invalid arguments", garbled);
     }
+    IgnoredOptions.warn(parsed);
     return new CommandLine.RunLast().execute(parsed);
   }
 

@@ -159,8 +159,8 @@ class QuestionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "millrace.revocaton=1, 1, there is no feature millrace.revocaton",
-    "millrace.revocation=9, 1, not all nodes support level 9",
+    "millrace.revocaton=1, 1, Did you mean millrace.revocation?",
+    "millrace.revocation=9, 1, the supported levels are 0 to 1",
     "group.version=0, 1, --downgrade",
     "group.version=1, 0, already at level 1"
   })
@@ -171,10 +171,23 @@ class QuestionsTest {
     assertThat(ended.code()).isEqualTo(code);
   }
 
+  @ParameterizedTest
+  @CsvSource({"quorum remove 1, only voter", "broker drain 1, broker 1"})
+  void dryRun_doesNotPromiseToRemoveTheOnlyNode(String command, String reason) {
+    succeed("topics create held --if-not-exists");
+
+    for (String ending : List.of(" --dry-run", "")) {
+      Ended ended = node.run(command + ending);
+
+      assertThat(ended.code()).as("%s", ended).isEqualTo(ExitCode.FAILED);
+      assertThat(ended.err()).contains(reason);
+    }
+  }
+
   @Test
   void finalFeature_isAskedAboutOnlyIfItExists() {
     assertThat(atTerminal("n\n", () -> node.run("cluster features --set millrace.x=1")).err())
-        .contains("there is no feature")
+        .contains("does not have the feature")
         .doesNotContain("[y/N]");
     assertThat(atTerminal("n\n", () -> node.run("cluster features --set millrace.links=1")).err())
         .contains("for good", "[y/N]");
@@ -221,8 +234,6 @@ class QuestionsTest {
             "topics undelete gone",
             "topics create fresh",
             "queue create fresh",
-            "quorum remove 1",
-            "broker drain 1",
             "reassign apply " + plan,
             "cluster features --set group.version=0 --downgrade",
             "metadata backup " + backup)) {

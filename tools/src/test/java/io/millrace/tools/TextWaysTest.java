@@ -94,6 +94,7 @@ class TextWaysTest {
   enum Out {
     SAY,
     HINT,
+    WARN,
     PRINT,
     PRINT_JSON,
     PRINT_DATA,
@@ -219,6 +220,7 @@ class TextWaysTest {
       switch (way) {
         case SAY -> console.say(NAME);
         case HINT -> console.hint(NAME);
+        case WARN -> console.warn(NAME);
         case PRINT -> console.print(new Table("NAME").row(NAME));
         case PRINT_JSON -> console.printJson(Map.of(NAME, NAME));
         case PRINT_DATA -> console.printData(NAME);

@@ -467,7 +467,13 @@ public final class ClusterAdmin implements Admin {
 
   @Override
   public CompletableFuture<Void> updateFeature(String feature, short level, boolean downgrade) {
-    return counted(FeatureUpdate.send(cluster, feature, level, downgrade, timeoutNanos));
+    return counted(FeatureUpdate.send(cluster, feature, level, downgrade, false, timeoutNanos));
+  }
+
+  @Override
+  public CompletableFuture<Void> validateFeatureUpdate(
+      String feature, short level, boolean downgrade) {
+    return counted(FeatureUpdate.send(cluster, feature, level, downgrade, true, timeoutNanos));
   }
 
   @Override
@@ -723,6 +729,11 @@ public final class ClusterAdmin implements Admin {
   @Override
   public CompletableFuture<LinkPlan> alterLink(NewLink link) {
     return counted(links.put(link, "ALTER", false));
+  }
+
+  @Override
+  public CompletableFuture<LinkPlan> validateLinkChange(NewLink link) {
+    return counted(links.put(link, "ALTER", true));
   }
 
   @Override

@@ -18,7 +18,12 @@ final class FeatureUpdate {
   private FeatureUpdate() {}
 
   static CompletableFuture<Void> send(
-      ClusterClient cluster, String feature, short level, boolean downgrade, long timeoutNanos) {
+      ClusterClient cluster,
+      String feature,
+      short level,
+      boolean downgrade,
+      boolean validateOnly,
+      long timeoutNanos) {
     Duration timeout = cluster.config().requestTimeout();
     FeatureUpdateKey update =
         FeatureUpdateKey.builder()
@@ -27,7 +32,7 @@ final class FeatureUpdate {
             .upgradeType(downgrade ? SAFE_DOWNGRADE : UPGRADE)
             .build();
     UpdateFeaturesRequest request =
-        new UpdateFeaturesRequest((int) timeout.toMillis(), List.of(update), false);
+        new UpdateFeaturesRequest((int) timeout.toMillis(), List.of(update), validateOnly);
     return Attempts.run(
         cluster,
         CALL,

@@ -41,6 +41,13 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
             .filter(id -> !topics.isPurged(id))
             .filter(id -> hold == StorageHold.RESTORE || request.discard().contains(id.toString()))
             .toList();
+    request.discard().stream()
+        .filter(id -> gone.stream().noneMatch(one -> one.toString().equals(id)))
+        .forEach(
+            id ->
+                notes.add(
+                    "--discard %.100s has no effect, because the store has no unknown topic with this id."
+                        .formatted(id)));
     List<String> unknown =
         gone.stream()
             .filter(id -> !topics.isPurged(id) && !discarded.contains(id))

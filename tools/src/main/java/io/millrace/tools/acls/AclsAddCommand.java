@@ -15,6 +15,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,6 +36,12 @@ import picocli.CommandLine.Mixin;
       "  millrace acls add --user monitor --cluster --operation Describe --host 10.0.0.0/8",
       "  millrace acls add --user '*' --topic orders --operation Delete --deny"
     })
+@NoEffect(
+    of = "--producer",
+    without = {"--topic", "--transactional-id"})
+@NoEffect(
+    of = "--consumer",
+    without = {"--topic", "--group"})
 final class AclsAddCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;

@@ -38,7 +38,9 @@ final class AclsListCommand implements Callable<Integer> {
       AclText.print(console, shown);
       if (shown.isEmpty()) {
         console.say(
-            all.isEmpty() ? "No ACLs. To add some: millrace acls add --help" : "No ACL applies.");
+            all.isEmpty()
+                ? "No ACLs. To add some: millrace acls add --help"
+                : ("No ACL applies. " + subjects.guess(all)).strip());
       }
       return ExitCode.OK;
     }

@@ -3,12 +3,16 @@ package io.millrace.tools.acls;
 import io.millrace.client.Admin;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.Principal;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,14 +50,16 @@ final class AclsRemoveCommand implements Callable<Integer> {
           "Choose the ACLs with --user, --topic, --group, --transactional-id or --cluster.");
     }
     try (Admin admin = cluster.admin()) {
-      List<Acl> chosen =
-          cluster.await(admin.describeAcls(AclFilter.ALL)).stream().filter(this::isChosen).toList();
+      List<Acl> all = cluster.await(admin.describeAcls(AclFilter.ALL));
+      List<Acl> chosen = all.stream().filter(this::isChosen).toList();
       if (chosen.isEmpty()) {
         throw new CommandFailure(
             ExitCode.FAILED,
             "no ACL has these values, so nothing was removed",
-            "Prefixed ACLs need --prefixed, and deny rules need --deny. To see all ACLs: millrace acls list");
+            subjects.guess(all)
+                + "Prefixed ACLs need --prefixed, and deny rules need --deny. To see all ACLs: millrace acls list");
       }
+      warnOfUnmatched(chosen, all);
       if (!dryRun) {
         cluster.await(admin.deleteAcls(chosen.stream().map(AclFilter::of).toList()));
       }
@@ -73,5 +79,26 @@ final class AclsRemoveCommand implements Callable<Integer> {
 
   private static <T> boolean selects(List<T> given, T value) {
     return given.isEmpty() || given.contains(value);
+  }
+
+  /** A misspelt name among several would leave a permission in place without a word. */
+  private void warnOfUnmatched(List<Acl> chosen, List<Acl> all) {
+    Set<Object> unmatched = new LinkedHashSet<>(subjects.users());
+    subjects.resources().forEach(resource -> unmatched.add(rule.pattern(resource)));
+    unmatched.addAll(rule.hosts());
+    for (Acl acl : chosen) {
+      unmatched.remove(acl.principal());
+      // The options read a principal of another type, such as Group:ops, as the name of a user.
+      unmatched.remove(Principal.parse(Principal.USER_TYPE + ":" + acl.principal()));
+      unmatched.remove(acl.pattern());
+      unmatched.remove(acl.host());
+    }
+    if (!unmatched.isEmpty()) {
+      console.warn(
+          "no ACL is removed for "
+              + unmatched.stream().map(Object::toString).collect(Collectors.joining(", "))
+              + ". "
+              + subjects.guess(all));
+    }
   }
 }

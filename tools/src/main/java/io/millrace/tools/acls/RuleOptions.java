@@ -3,11 +3,15 @@ package io.millrace.tools.acls;
 import io.millrace.protocol.acl.AclPermission;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.tools.cli.NoEffect;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The parts of an ACL besides user, resource and operation. */
+@NoEffect(
+    of = "--prefixed",
+    without = {"--topic", "--group", "--transactional-id", "--delegation-token", "--token-owner"})
 final class RuleOptions {
   @Option(names = "--prefixed", description = "Treat resource names as prefixes.")
   private boolean prefixed;

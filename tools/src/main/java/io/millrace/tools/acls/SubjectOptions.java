@@ -1,11 +1,13 @@
 package io.millrace.tools.acls;
 
+import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.acl.ResourcePattern;
 import io.millrace.protocol.acl.ResourceType;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -71,6 +73,16 @@ final class SubjectOptions {
       resources.add(Resource.CLUSTER);
     }
     return resources;
+  }
+
+  /** The nearest matches of the users and resources that none of these ACLs names. */
+  String guess(List<Acl> acls) {
+    return NameKind.didYouMean(
+            acls.stream().map(acl -> acl.principal().name()).toList(),
+            users().stream().map(Principal::name).toArray(String[]::new))
+        + NameKind.didYouMean(
+            acls.stream().map(acl -> acl.pattern().name()).toList(),
+            resources().stream().map(Resource::name).toArray(String[]::new));
   }
 
   void requireUserAndResource() {

@@ -33,7 +33,7 @@ final class BrokerCordonCommand implements Callable<Integer> {
     long arriving;
     try (Admin admin = cluster.admin()) {
       BrokerSurvey.configure(
-          cluster, admin, broker.id(), List.of(ConfigChange.set("cordoned.log.dirs", "*")));
+          cluster, admin, broker.id(), List.of(ConfigChange.set("cordoned.log.dirs", "*")), false);
       arriving =
           BrokerSurvey.moves(cluster, admin, move -> move.addingReplicas().contains(broker.id()));
     }

@@ -61,13 +61,17 @@ final class BrokerDrainCommand implements Callable<Integer> {
       survey.broker(id);
       cluster.await(admin.describeQuorum()); // a missing permission is reported before the drain
       String replicas = GroupText.count(survey.replicas(id), "replica");
+      BrokerSurvey.configure(
+          cluster,
+          admin,
+          id,
+          List.of(ConfigChange.set("broker.drain.enable", "true")),
+          dryRun.isDryRun());
       if (dryRun.stops(
           console,
           () -> List.of("move " + replicas + " from broker " + id + " to other brokers"))) {
         return ExitCode.OK;
       }
-      BrokerSurvey.configure(
-          cluster, admin, id, List.of(ConfigChange.set("broker.drain.enable", "true")));
       int before = survey.replicas(id);
       // The broker may have received replicas since the first survey.
       survey = BrokerSurvey.read(cluster, admin);

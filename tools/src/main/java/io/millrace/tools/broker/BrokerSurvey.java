@@ -157,8 +157,12 @@ final class BrokerSurvey {
 
   /** Changes the broker configs that control replica placement. */
   static void configure(
-      ClusterOptions cluster, Admin admin, int broker, List<ConfigChange> changes) {
+      ClusterOptions cluster,
+      Admin admin,
+      int broker,
+      List<ConfigChange> changes,
+      boolean validateOnly) {
     ConfigResource resource = ConfigResource.broker(broker);
-    cluster.await(admin.alterConfigs(Map.of(resource, changes), false).get(resource));
+    cluster.await(admin.alterConfigs(Map.of(resource, changes), validateOnly).get(resource));
   }
 }

@@ -37,8 +37,8 @@ final class BrokerUncordonCommand implements Callable<Integer> {
           admin,
           broker.id(),
           List.of(
-              ConfigChange.delete("cordoned.log.dirs"),
-              ConfigChange.delete("broker.drain.enable")));
+              ConfigChange.delete("cordoned.log.dirs"), ConfigChange.delete("broker.drain.enable")),
+          false);
       leaving =
           BrokerSurvey.moves(cluster, admin, move -> move.removingReplicas().contains(broker.id()));
     }

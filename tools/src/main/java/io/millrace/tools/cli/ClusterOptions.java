@@ -10,6 +10,7 @@ import io.millrace.schemas.client.RegistrySettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,9 @@ public final class ClusterOptions {
   private static final int DEFAULT_PORT = 9092;
   private static final int CONNECT_TIMEOUT_MS = 3_000;
 
+  /** A broker that hangs must not hold up a command for the sake of a suggestion. */
+  private static final String ADVICE_TIMEOUT_MS = "5000";
+
   @Spec(Target.MIXEE)
   private CommandSpec command;
 
@@ -76,6 +80,7 @@ public final class ClusterOptions {
   private @Nullable String accepting;
 
   private @Nullable Properties fromFile;
+  private final Map<NameKind, List<String>> names = new EnumMap<>(NameKind.class);
 
   /** How long to try before giving up. */
   public int timeoutMs() {
@@ -185,12 +190,31 @@ public final class ClusterOptions {
   }
 
   public Admin admin() {
-    Properties own = properties();
-    // The client would log them as ignored, although a worker's converters use them.
-    own.keySet().removeIf(key -> RegistrySettings.reads(key.toString()));
-    AdminBuilder builder = Admin.builder().properties(own);
+    AdminBuilder builder = adminBuilder(properties());
     check(builder, Map.of());
     return builder.build();
+  }
+
+  private AdminBuilder adminBuilder(Properties own) {
+    // The client would log them as ignored, although a worker's converters use them.
+    own.keySet().removeIf(key -> RegistrySettings.reads(key.toString()));
+    return Admin.builder().properties(own);
+  }
+
+  /** Lists each kind once, with a new client, because a failed command has closed its own. */
+  List<String> names(NameKind kind) {
+    Properties own = properties();
+    if (givenTimeoutMs() == null) {
+      own.setProperty("default.api.timeout.ms", ADVICE_TIMEOUT_MS);
+      own.setProperty("request.timeout.ms", ADVICE_TIMEOUT_MS);
+    }
+    return names.computeIfAbsent(
+        kind,
+        missing -> {
+          try (Admin admin = adminBuilder(own).build()) {
+            return missing.list(admin);
+          }
+        });
   }
 
   /**

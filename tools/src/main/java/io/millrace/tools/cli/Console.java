@@ -1,5 +1,6 @@
 package io.millrace.tools.cli;
 
+import io.millrace.api.Internal;
 import io.millrace.tools.output.Json;
 import io.millrace.tools.output.Table;
 import java.io.PrintWriter;
@@ -99,5 +100,15 @@ public final class Console {
     err().print("\r" + " ".repeat(statusLength) + "\r" + Table.printable(line));
     err().flush();
     statusLength = line.length();
+  }
+
+  /** Reports a part of the request that has no effect. Scripts and {@code --json} get it too. */
+  @Internal
+  public void warn(String message) {
+    warn(command, message);
+  }
+
+  static void warn(CommandSpec command, String message) {
+    command.commandLine().getErr().println("millrace: warning: " + message.strip());
   }
 }

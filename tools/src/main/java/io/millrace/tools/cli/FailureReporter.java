@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -61,7 +62,10 @@ public final class FailureReporter implements IExecutionExceptionHandler {
     if (cause instanceof MillraceException failure) {
       err.println("millrace: " + explanation(failure));
       if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-        err.println("  To see all topics: millrace topics list");
+        suggest(command, NameKind.TOPIC, "TOPIC");
+      } else if (failure.error() == ErrorCode.RESOURCE_NOT_FOUND
+          && command.getCommandSpec().qualifiedName().startsWith("millrace link ")) {
+        suggest(command, NameKind.LINK, "NAME");
       } else if (failure.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
         err.println(
             "  To see which client settings are used, and test them: millrace secure check");
@@ -141,5 +145,20 @@ public final class FailureReporter implements IExecutionExceptionHandler {
             || e.getClass() == IOException.class
         ? message
         : e.getClass().getSimpleName() + ": " + message;
+  }
+
+  /** Prints the nearest matches of the arguments whose label in the help has this word. */
+  private static void suggest(CommandLine command, NameKind kind, String label) {
+    String[] names =
+        command.getParseResult().matchedArgs().stream()
+            .filter(argument -> argument.paramLabel().contains(label))
+            .flatMap(argument -> argument.stringValues().stream())
+            .map(value -> value.split(":", 2)[0]) // partitions can follow a topic
+            .toArray(String[]::new);
+    for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
+      if (mixin.userObject() instanceof ClusterOptions cluster) {
+        command.getErr().println("  " + kind.hint(cluster, names));
+      }
+    }
   }
 }

@@ -1,8 +1,10 @@
 package io.millrace.tools.cli;
 
 import io.millrace.client.Admin;
+import io.millrace.client.MillraceException;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.report.Topics;
+import io.millrace.protocol.ErrorCode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,18 @@ public final class ListedTopics {
       return all(cluster, admin);
     }
     Map<String, CompletableFuture<TopicDescription>> answers = admin.describeTopics(names);
-    return names.stream().map(answers::get).map(cluster::await).toList();
+    try {
+      return names.stream().map(answers::get).map(cluster::await).toList();
+    } catch (MillraceException e) {
+      if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        throw e;
+      }
+      // The names can come from a file, where FailureReporter would not find them.
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          FailureReporter.explanation(e),
+          NameKind.TOPIC.hint(cluster, names.toArray(String[]::new)));
+    }
   }
 
   /** Those of the topics that still exist, in the same order. */

@@ -1,5 +1,6 @@
 package io.millrace.tools.cli;
 
+import io.millrace.api.Internal;
 import io.millrace.client.Admin;
 import io.millrace.storage.DurableFiles;
 import io.millrace.storage.RealPaths;
@@ -50,7 +51,9 @@ public record Profiles(Path directory) {
           "there is no profile '" + name + "'",
           names().isEmpty()
               ? "Create it: millrace profile set " + name + " -b HOST:PORT"
-              : "The profiles are: " + String.join(", ", names()));
+              : NameKind.didYouMean(names(), name)
+                  + "The profiles are: "
+                  + String.join(", ", names()));
     }
     return file(name);
   }
@@ -63,6 +66,19 @@ public record Profiles(Path directory) {
   public Path save(
       String name, Map<String, String> changes, List<String> removed, PrintWriter warnings)
       throws IOException {
+    Properties settings = changed(name, changes, removed, warnings);
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    settings.store(text, null);
+    Files.createDirectories(directory);
+    // A profile can be a link into a repository of settings.
+    DurableFiles.replacePrivate(RealPaths.of(file(name)), text.toByteArray());
+    return file(name);
+  }
+
+  /** The checked settings that {@link #save} would store. */
+  @Internal
+  public Properties changed(
+      String name, Map<String, String> changes, List<String> removed, PrintWriter warnings) {
     Properties settings = Files.exists(file(name)) ? read(name) : new Properties();
     // A profile must work in any directory.
     changes.forEach(
@@ -72,17 +88,19 @@ public record Profiles(Path directory) {
                 key.endsWith(".location") && !value.isBlank()
                     ? TypedPaths.of(value.strip()).toAbsolutePath().toString()
                     : value));
-    removed.forEach(settings::remove);
+    for (String key : removed) {
+      if (settings.remove(key) == null) {
+        String guess = NameKind.didYouMean(settings.stringPropertyNames(), key);
+        warnings.println(
+            ("millrace: warning: profile " + name + " has no setting " + key + ". " + guess)
+                .strip());
+      }
+    }
     if (!settings.containsKey("bootstrap.servers")) {
       throw new CommandFailure(ExitCode.USAGE, "a profile needs brokers; add -b HOST:PORT", null);
     }
     ClientSettings.check(Admin.builder().properties(settings), Map.of(), warnings);
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    settings.store(text, null);
-    Files.createDirectories(directory);
-    // A profile can be a link into a repository of settings.
-    DurableFiles.replacePrivate(RealPaths.of(file(name)), text.toByteArray());
-    return file(name);
+    return settings;
   }
 
   private Path file(String name) {

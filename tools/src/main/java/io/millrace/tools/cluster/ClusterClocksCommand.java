@@ -10,6 +10,7 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.output.Table;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,9 @@ import picocli.CommandLine.Option;
       "A broker whose clock jumps, or differs from the others, expires data by the last time that it trusted.",
       "Exits with 4 while a broker does so."
     })
+@NoEffect(
+    of = {"--dry-run", "--yes"},
+    without = "--accept")
 final class ClusterClocksCommand implements Callable<Integer> {
   private static final Duration MAX_SPREAD = Duration.ofMinutes(1);
 

@@ -3,11 +3,15 @@ package io.millrace.tools.cluster;
 import io.millrace.client.Admin;
 import io.millrace.client.MetadataEntry;
 import io.millrace.client.MillraceException;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.FailureReporter;
+import io.millrace.tools.cli.NameKind;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,6 +43,9 @@ import picocli.CommandLine.Option;
       "",
       "SUPPORTED is the highest level that all brokers and voters support. NODES BEHIND lack a higher one: they run an earlier version, or are down."
     })
+@NoEffect(
+    of = {"--dry-run", "--yes"},
+    without = "--set")
 final class ClusterFeaturesCommand implements Callable<Integer> {
   private static final String PREFIX = "/features/";
   private static final Pattern SETTING = Pattern.compile("([^=]+)=(\\d{1,4})");
@@ -100,7 +108,8 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
             + level
             + (isFinal ? " for good. No node can then go back to a version without it" : "");
     if (confirmation.isDryRun() || (isFinal && confirmation.asks())) {
-      if (!isChange(admin, feature, level)) {
+      await(admin, feature, admin.validateFeatureUpdate(feature, level, downgrade));
+      if (Objects.equals(levels(admin).get(feature), (int) level)) {
         console.say(feature + " is already at level " + level + ".");
         if (console.json()) {
           console.printJson(json(feature, level));
@@ -111,7 +120,7 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
         return;
       }
     }
-    cluster.await(admin.updateFeature(feature, level, downgrade));
+    await(admin, feature, admin.updateFeature(feature, level, downgrade));
     console.say("Set " + feature + " to " + level + ".");
     if (isFinal) {
       console.say("Do not roll back to a version without this feature.");
@@ -125,41 +134,28 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
     return new TreeMap<>(Map.of("feature", feature, "level", level));
   }
 
-  /**
-   * Fails for a name or level that the controller would refuse, so that no preview promises the
-   * change. A cluster that does not list its features leaves the check to the real request.
-   */
-  private boolean isChange(Admin admin, String name, int level) {
-    Collection<Feature> features;
+  private void await(Admin admin, String feature, CompletableFuture<Void> answer) {
     try {
-      features = read(admin);
-    } catch (CommandFailure | MillraceException e) {
-      if (e instanceof CommandFailure failure && failure.exitCode() == ExitCode.UNREACHABLE) {
+      cluster.await(answer);
+    } catch (MillraceException e) {
+      if (e.error() != ErrorCode.INVALID_UPDATE_VERSION) {
         throw e;
       }
-      return true;
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          FailureReporter.explanation(e),
+          NameKind.didYouMean(levels(admin).keySet(), feature)
+              + "To see the features and levels: millrace cluster features. Use --downgrade to lower a level.");
     }
-    Feature feature =
-        features.stream()
-            .filter(one -> one.name().equals(name))
-            .findAny()
-            .orElseThrow(() -> refusal("there is no feature " + name));
-    if (level > feature.level() && level > feature.supported()) {
-      throw refusal(
-          "not all nodes support level %d of %s, only level %d"
-              .formatted(level, name, feature.supported()));
-    }
-    if (level < feature.level() && !downgrade) {
-      throw refusal(
-          "%s is at level %d, and a lower level needs --downgrade"
-              .formatted(name, feature.level()));
-    }
-    return level != feature.level();
   }
 
-  private static CommandFailure refusal(String message) {
-    return new CommandFailure(
-        ExitCode.FAILED, message, "To see the features and levels: millrace cluster features");
+  /** Empty if the cluster does not list its features. */
+  private Map<String, Integer> levels(Admin admin) {
+    try {
+      return read(admin).stream().collect(Collectors.toMap(Feature::name, Feature::level));
+    } catch (CommandFailure | MillraceException unlisted) {
+      return Map.of();
+    }
   }
 
   /** The entry of a feature comes before those of its nodes. */

@@ -71,11 +71,9 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       List<ConfigResource> named = options.resolve(cluster, admin, console);
       if (all && !keys.isEmpty()) {
-        console.err().println("millrace: --all has no effect with the names of configs");
+        console.warn("--all has no effect with the names of configs");
       } else if (all && named.contains(ConfigResource.brokerDefaults())) {
-        console
-            .err()
-            .println("millrace: --all has no effect with --broker-defaults; use --broker ID");
+        console.warn("--all has no effect with --broker-defaults; use --broker ID");
       }
       List<ConfigResource> resources = named.isEmpty() ? everything(admin) : named;
       Map<ConfigResource, CompletableFuture<List<ConfigEntry>>> answers =

@@ -12,6 +12,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.cli.StopSignal;
 import io.millrace.tools.logging.LogSettings;
 import io.millrace.tools.node.Daemon;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Spec;
       "",
       "MILLRACE_HEAP sets the heap size, such as 2g. MILLRACE_JVM_OPTS adds JVM options."
     })
+@NoEffect(of = "--wait-s", without = "--daemon")
 final class ConnectStartCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private WorkerOption worker;

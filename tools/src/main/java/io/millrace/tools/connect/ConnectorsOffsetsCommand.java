@@ -5,6 +5,7 @@ import io.millrace.connect.api.ConnectApi;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.output.Json;
 import io.millrace.tools.output.Table;
 import java.io.IOException;
@@ -28,6 +29,9 @@ import picocli.CommandLine.Option;
       "  millrace connectors offsets copy --json > offsets.json",
       "  millrace connectors offsets copy --file offsets.json --execute"
     })
+@NoEffect(
+    of = {"--dry-run", "--yes"},
+    without = {"--reset", "--file"})
 final class ConnectorsOffsetsCommand extends OneConnectorCommand {
 
   @Mixin private Confirmation confirmation;

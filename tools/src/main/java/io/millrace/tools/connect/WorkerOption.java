@@ -4,6 +4,7 @@ import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.input.TypedPaths;
 import io.millrace.tools.node.NodeState;
 import io.millrace.tools.output.ShellWord;
@@ -80,11 +81,14 @@ final class WorkerOption {
   /** Like {@link #readyApi}, and also checks that the connector exists. */
   ConnectApi apiWith(String connector) throws IOException {
     ConnectApi api = readyApi();
-    if (!api.names().contains(connector)) {
+    var names = api.names();
+    if (!names.contains(connector)) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "there is no connector " + connector,
-          "To see all connectors: " + command("connectors list"));
+          NameKind.didYouMean(names, connector)
+              + "To see all connectors: "
+              + command("connectors list"));
     }
     return api;
   }

@@ -11,6 +11,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -163,7 +164,7 @@ public final class GroupChoice {
       }
       isComplete = false;
       if (isUnknown) {
-        sayUnknown(group, console);
+        sayUnknown(group, cluster, console);
       } else if (answers.size() == 1) {
         throw e;
       } else {
@@ -187,8 +188,8 @@ public final class GroupChoice {
   }
 
   /** Reports that a group does not exist. */
-  static void sayUnknown(String group, Console console) {
+  static void sayUnknown(String group, ClusterOptions cluster, Console console) {
     console.err().println("millrace: group '" + group + "' does not exist");
-    console.err().println("  To see all groups: millrace groups list");
+    console.err().println("  " + NameKind.GROUP.hint(cluster, group));
   }
 }

@@ -76,7 +76,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
                 + " and its offsets for good"
                 + (group.members().isEmpty() ? "" : ", but only once it has no members"));
       } else if (confirmation.isDryRun()) {
-        GroupChoice.sayUnknown(name, console);
+        GroupChoice.sayUnknown(name, cluster, console);
       }
     }
     return changes;
@@ -91,7 +91,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
       if (e.error() == ErrorCode.GROUP_ID_NOT_FOUND) {
         print(group, GroupFailures.text(e));
         if (!console.json()) {
-          GroupChoice.sayUnknown(group, console);
+          GroupChoice.sayUnknown(group, cluster, console);
         }
       } else {
         String reason =

@@ -10,12 +10,14 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -59,7 +61,7 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
       var descriptions = admin.describeGroups(List.of(group));
       GroupDescription description = GroupChoice.find(descriptions, group, cluster).orElse(null);
       if (description == null) {
-        GroupChoice.sayUnknown(group, console);
+        GroupChoice.sayUnknown(group, cluster, console);
         return ExitCode.FAILED;
       }
       Map<TopicPartition, OffsetAndMetadata> committed =
@@ -72,12 +74,25 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.FAILED,
             "group '" + group + "' has no committed offsets for " + String.join(", ", topics),
-            "To see its offsets: millrace groups describe " + group);
+            guess(scopes, committed.keySet())
+                + "To see its offsets: millrace groups describe "
+                + group);
       }
       if (ShareGroups.is(description)) {
         ShareGroups.requireWholeTopics(partitions, committed.keySet());
       }
-      if (confirmation.stops(console, () -> preview(group, partitions, committed))) {
+      warnOfUnmatched(group, scopes, committed.keySet());
+      List<TopicPartition> free =
+          partitions.stream().filter(one -> !isInUse(description, one.topic())).toList();
+      // A member can leave while the command asks, so the question names all offsets.
+      List<TopicPartition> shown = confirmation.isDryRun() ? free : partitions;
+      if (confirmation.stops(console, () -> preview(group, shown, committed))) {
+        if (free.size() < partitions.size()) {
+          throw new CommandFailure(
+              GroupText.count(partitions.size() - free.size(), "offset")
+                  + " would not be deleted: the group is in use; stop its members first: "
+                  + GroupText.members(description));
+        }
         return ExitCode.OK;
       }
       Map<TopicPartition, String> failures = new TreeMap<>();
@@ -152,5 +167,36 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
     if (!console.json()) {
       console.print(table);
     }
+  }
+
+  /** Whether the coordinator would refuse. The request has no validate-only mode. */
+  private static boolean isInUse(GroupDescription group, String topic) {
+    return group.members().stream()
+        .anyMatch(
+            member ->
+                ShareGroups.is(group)
+                    || member.topics().contains(topic)
+                    || member.target().stream().anyMatch(one -> one.topic().equals(topic)));
+  }
+
+  private void warnOfUnmatched(
+      String group, List<TopicScope> scopes, Set<TopicPartition> committed) {
+    for (TopicScope scope : scopes) {
+      String lack = "group '" + group + "' has no committed offsets for ";
+      if (scope.partitions().isEmpty() && committed.stream().noneMatch(scope::covers)) {
+        console.warn(lack + scope.topic() + ". " + guess(List.of(scope), committed));
+      }
+      scope.partitions().stream()
+          .sorted()
+          .map(number -> new TopicPartition(scope.topic(), number))
+          .filter(one -> !committed.contains(one))
+          .forEach(one -> console.warn(lack + one));
+    }
+  }
+
+  private static String guess(List<TopicScope> scopes, Set<TopicPartition> committed) {
+    return NameKind.didYouMean(
+        committed.stream().map(TopicPartition::topic).distinct().toList(),
+        scopes.stream().map(TopicScope::topic).toArray(String[]::new));
   }
 }

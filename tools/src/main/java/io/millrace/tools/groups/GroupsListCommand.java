@@ -9,6 +9,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.output.Table;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Option;
       "  millrace groups list --state stable --type consumer",
       "  millrace groups list --names | xargs millrace groups describe"
     })
+@NoEffect(of = "--names", with = "--json")
 final class GroupsListCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions cluster;

@@ -13,6 +13,8 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.output.Table;
 import java.io.IOException;
 import java.time.Instant;
@@ -49,6 +51,7 @@ import picocli.CommandLine.Option;
       "  millrace groups reset-offsets billing --all-topics --to-current --export > billing.csv",
       "  millrace groups reset-offsets billing --from-file billing.csv --execute"
     })
+@NoEffect(of = "--json", with = "--export")
 final class GroupsResetOffsetsCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions cluster;
@@ -113,6 +116,8 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
               continue;
             }
             isInUse = true;
+            // Not an error: scripts preview and export the offsets of running groups.
+            console.warn("group '" + name + "' is in use, so --execute would be refused");
           }
           CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer =
               ShareGroups.is(group) ? OffsetResets.shareOffsets(admin, name) : committed.get(name);
@@ -191,6 +196,7 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       Map<TopicPartition, Long> file,
       boolean isOneOfMany) {
     boolean isNew = existing == null;
+    String guess = isNew ? NameKind.GROUP.guessForNew(cluster, group) : "";
     List<TopicPartition> partitions = partitions(admin, scopes, committed, file);
     if (partitions.isEmpty()) {
       console
@@ -199,8 +205,11 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
               isNew
                   ? "millrace: group '" + group + "' does not exist"
                   : "millrace: group '" + group + "' has no committed offsets for existing topics");
-      console.err().println("  To set offsets for a topic, use --topic TOPIC");
+      console.err().println("  " + guess + "To set offsets for a topic, use --topic TOPIC");
       return false;
+    }
+    if (!guess.isEmpty()) {
+      console.warn("group '" + group + "' is new. " + guess);
     }
     ResetRule rule =
         target.isFromFile()
@@ -240,7 +249,11 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     if (target.isFromFile() && there.size() < wanted.size()) {
       there.forEach(wanted::remove);
       throw new CommandFailure(
-          ExitCode.FAILED, "partitions in the file do not exist: " + wanted, null);
+          ExitCode.FAILED,
+          "partitions in the file do not exist: " + wanted,
+          NameKind.TOPIC.hint(
+              cluster,
+              wanted.stream().map(TopicPartition::topic).distinct().toArray(String[]::new)));
     }
     Topics.missing(counts)
         .forEach(

@@ -95,9 +95,7 @@ final class LeadersElectCommand implements Callable<Integer> {
         ReusedOffsets.warn(console.err(), admin, due.keySet());
       }
       if (confirmation.isDryRun()) {
-        confirmation.stops(
-            console, () -> due.keySet().stream().map(one -> "elect a leader of " + one).toList());
-        return ExitCode.OK;
+        return preview(due);
       }
       if (needsAnswer) {
         confirm();
@@ -244,5 +242,36 @@ final class LeadersElectCommand implements Callable<Integer> {
 
   private static String ids(List<Integer> brokers) {
     return brokers.stream().map(String::valueOf).collect(Collectors.joining(", "));
+  }
+
+  private int preview(Map<TopicPartition, PartitionDescription> due) {
+    List<String> changes = new ArrayList<>();
+    due.forEach(
+        (partition, state) -> {
+          String obstacle = obstacle(state);
+          if (obstacle == null) {
+            changes.add("elect a leader of " + partition);
+          } else {
+            console
+                .err()
+                .println("millrace: cannot elect a leader of " + partition + ": " + obstacle);
+          }
+        });
+    confirmation.stops(console, () -> changes);
+    return changes.size() == due.size() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** Why the controller would refuse. The request has no validate-only mode. */
+  private @Nullable String obstacle(PartitionDescription state) {
+    if (kind.unclean) {
+      return state.offlineReplicas().containsAll(state.replicas())
+          ? "no replica of " + state.replicas() + " is alive"
+          : null;
+    }
+    int preferred = state.replicas().get(0);
+    return state.inSyncReplicas().contains(preferred)
+            && !state.offlineReplicas().contains(preferred)
+        ? null
+        : "the preferred broker " + preferred + " is down or not in sync";
   }
 }

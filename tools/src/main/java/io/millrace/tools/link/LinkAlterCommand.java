@@ -1,6 +1,7 @@
 package io.millrace.tools.link;
 
 import io.millrace.client.Admin;
+import io.millrace.client.LinkPlan;
 import io.millrace.client.NewLink;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
@@ -35,6 +36,14 @@ final class LinkAlterCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       NewLink present = cluster.await(admin.describeLink(settings.name())).settings();
       NewLink link = settings.applyTo(present);
+      if (link.equals(present)) {
+        console.warn("link " + link.name() + " already has these settings");
+      }
+      if (dryRun.isDryRun()) {
+        LinkPlan plan = cluster.await(admin.validateLinkChange(link));
+        plan.problems().forEach(console::warn);
+        plan.warnings().forEach(console::warn);
+      }
       if (dryRun.stops(console, () -> changes(present, link))) {
         return ExitCode.OK;
       }

@@ -56,8 +56,13 @@ final class LinkFailoverCommand implements Callable<Integer> {
       }
       var progress = new ProgressLine(console, "topic");
       LinkDescription link =
-          progress.await(
-              cluster, admin.failOverLink(mirrors.link(), mirrors.topics(), conflicts, progress));
+          mirrors.request(
+              cluster,
+              admin,
+              () ->
+                  progress.await(
+                      cluster,
+                      admin.failOverLink(mirrors.link(), mirrors.topics(), conflicts, progress)));
       show(admin, mirrors.narrow(link), shown -> LinkOutput.switched(console, shown));
       console.say(
           "Failed over "

@@ -30,7 +30,8 @@ final class LinkPauseCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Admin admin = cluster.admin()) {
-      cluster.await(admin.pauseLink(mirrors.link(), mirrors.topics()));
+      mirrors.request(
+          cluster, admin, () -> cluster.await(admin.pauseLink(mirrors.link(), mirrors.topics())));
       if (console.json()) {
         console.printJson(new TreeMap<>(Map.of("link", mirrors.link(), "paused", true)));
       }

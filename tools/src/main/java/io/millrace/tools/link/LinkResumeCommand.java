@@ -31,7 +31,8 @@ final class LinkResumeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Admin admin = cluster.admin()) {
-      cluster.await(admin.resumeLink(mirrors.link(), mirrors.topics()));
+      mirrors.request(
+          cluster, admin, () -> cluster.await(admin.resumeLink(mirrors.link(), mirrors.topics())));
       if (console.json()) {
         console.printJson(new TreeMap<>(Map.of("link", mirrors.link(), "resumed", true)));
       }

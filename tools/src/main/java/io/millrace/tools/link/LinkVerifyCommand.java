@@ -37,7 +37,12 @@ final class LinkVerifyCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       var progress = new ProgressLine(console, "partition");
       List<MirrorComparison> results =
-          progress.await(cluster, admin.verifyLink(mirrors.link(), mirrors.topics(), progress));
+          mirrors.request(
+              cluster,
+              admin,
+              () ->
+                  progress.await(
+                      cluster, admin.verifyLink(mirrors.link(), mirrors.topics(), progress)));
       if (results.isEmpty()) {
         throw new CommandFailure("link " + mirrors.link() + " has no mirrors to compare");
       }

@@ -3,13 +3,17 @@ package io.millrace.tools.link;
 import io.millrace.client.Admin;
 import io.millrace.client.LinkDescription;
 import io.millrace.client.LinkDescription.Note.Kind;
+import io.millrace.client.MillraceException;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -101,10 +105,25 @@ final class MirrorChoice {
                 new CommandFailure(
                     ExitCode.FAILED,
                     "link " + link + " has no topic '" + name + "'",
-                    "To see its topics: millrace link status " + link));
+                    NameKind.didYouMean(
+                            whole.topics().stream().map(LinkDescription.Topic::name).toList(), name)
+                        + "To see its topics: millrace link status "
+                        + link));
   }
 
   String text() {
     return (lists.isEmpty() ? "" : String.join(", ", topics()) + " of ") + "link " + link;
+  }
+
+  /** Makes a request for the chosen topics. If one is misspelt, the failure names the nearest. */
+  <T> T request(ClusterOptions cluster, Admin admin, Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (MillraceException refused) {
+      if (refused.error() == ErrorCode.INVALID_REQUEST && !lists.isEmpty()) {
+        describe(cluster, admin);
+      }
+      throw refused;
+    }
   }
 }

@@ -52,6 +52,9 @@ final class MetadataBackupCommand implements Callable<Integer> {
     if (!Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
       throw new CommandFailure("the directory of " + file + " does not exist");
     }
+    if (!Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
+      throw new CommandFailure("the directory of " + file + " is not writable");
+    }
     String formerCluster = Files.exists(file) ? clusterInFile() : null;
     byte[] content;
     try (Admin admin = cluster.admin()) {

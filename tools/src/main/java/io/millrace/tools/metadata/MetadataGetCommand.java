@@ -7,6 +7,8 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,7 +57,17 @@ final class MetadataGetCommand implements Callable<Integer> {
       }
       from = page.next();
     } while (!from.isEmpty());
+    // One page of the keys with the same first part is enough for a guess.
+    String section = key.substring(0, key.indexOf('/', 1) + 1);
+    List<String> similar =
+        section.isEmpty()
+            ? List.of()
+            : cluster.await(admin.readMetadata(section)).entries().stream()
+                .map(MetadataEntry::key)
+                .toList();
     throw new CommandFailure(
-        ExitCode.FAILED, "no key " + key, "To see all keys: millrace metadata range");
+        ExitCode.FAILED,
+        "no key " + key,
+        NameKind.didYouMean(similar, key) + "To see all keys: millrace metadata range");
   }
 }

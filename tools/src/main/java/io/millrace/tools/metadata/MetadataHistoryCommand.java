@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.MetadataEntries;
 import io.millrace.client.MetadataEntry;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import java.util.ArrayDeque;
@@ -51,6 +52,9 @@ final class MetadataHistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (limit < 0) {
+      throw CommandFailure.usage("--limit is " + limit + ", expected 0 or more");
+    }
     Deque<MetadataEntry> last = new ArrayDeque<>();
     int changes = 0;
     try (Admin admin = cluster.admin()) {
@@ -67,7 +71,7 @@ final class MetadataHistoryCommand implements Callable<Integer> {
         }
       }
     }
-    if (last.isEmpty()) {
+    if (last.isEmpty() && limit > 0) {
       console.say("No changes of keys that begin with " + prefix + ".");
     }
     last.forEach(change -> EntryText.print(console, change));

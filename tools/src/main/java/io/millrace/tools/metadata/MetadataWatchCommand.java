@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace metadata watch",
       "  millrace metadata watch /topics/orders",
-      "  millrace metadata watch /configs --after 4711 --json   continue after the last revision that you saw"
+      "  millrace metadata watch /configs --after 12 --json   continue after the last revision that you saw"
     })
 final class MetadataWatchCommand implements Callable<Integer> {
 

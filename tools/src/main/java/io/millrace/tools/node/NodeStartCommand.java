@@ -6,6 +6,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.environment.EnvironmentConfig;
 import io.millrace.tools.logging.LogSettings;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
       "The last example runs alongside the first one, as a separate cluster. MILLRACE_HEAP sets the heap size, such as 2g.",
       "MILLRACE_JVM_OPTS adds JVM options."
     })
+@NoEffect(of = "--wait-s", without = "--daemon")
 final class NodeStartCommand implements Callable<Integer> {
 
   @Mixin private ConfigOption config;

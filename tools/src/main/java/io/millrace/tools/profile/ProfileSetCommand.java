@@ -72,6 +72,9 @@ final class ProfileSetCommand implements Callable<Integer> {
     if (brokers != null) {
       changes.put("bootstrap.servers", brokers);
     }
+    if (dryRun.isDryRun()) {
+      Profiles.ofUser().changed(name, changes, unset, console.err());
+    }
     if (dryRun.stops(console, () -> preview(changes.keySet()))) {
       return ExitCode.OK;
     }

@@ -6,6 +6,7 @@ import io.millrace.client.QueuePartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.cli.TopicArgument;
 import io.millrace.tools.groups.QueueSummary;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ final class QueueArgument extends TopicArgument {
       throw new CommandFailure(
           ExitCode.FAILED,
           "group '" + group() + "' has no queue on topic " + topic(),
-          hintWithoutQueue());
+          (group == null ? "" : NameKind.GROUP.guess(cluster, group)) + hintWithoutQueue());
     }
     return new QueueSummary(topic(), group(), partitions);
   }

@@ -2,16 +2,22 @@ package io.millrace.tools.queue;
 
 import io.millrace.client.Admin;
 import io.millrace.client.ConfigResource;
+import io.millrace.client.GroupDescription;
+import io.millrace.client.GroupType;
 import io.millrace.client.NewTopic;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ConfigUnits;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.DryRun;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.groups.GroupChoice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +51,7 @@ final class QueueCreateCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Partitions of a new topic. Default: 1, which any number of receivers can share.")
-  private int partitions = 1;
+  private @Nullable Integer partitions;
 
   @Option(
       names = "--dead-letters",
@@ -64,6 +70,7 @@ final class QueueCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    configs = ConfigUnits.parse(configs);
     String topic = queue.topic();
     if (deadLetters != null) {
       QueueSetup.deadLetterConfigs(
@@ -71,16 +78,32 @@ final class QueueCreateCommand implements Callable<Integer> {
           .forEach(configs::putIfAbsent);
     }
     String deadLetterTopic = configs.getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "");
+    if (deadLetters != null && !deadLetters.isEmpty() && !deadLetters.equals(deadLetterTopic)) {
+      console.warn(
+          "--dead-letters " + deadLetters + " has no effect, because --config names another topic");
+    }
     try (Admin admin = cluster.admin()) {
       QueueSetup setup = new QueueSetup(admin, cluster);
       setup.configure(ConfigResource.group(queue.group()), configs, true);
+      requireShareGroup(admin);
+      NewTopic wanted =
+          NewTopic.of(topic, Objects.requireNonNullElse(partitions, 1), NewTopic.BROKER_DEFAULT)
+              .withConfigs(NewTopic.queue(topic).configs());
+      if (!setup.wouldCreate(wanted) && partitions != null) {
+        console.warn(
+            "--partitions has no effect, because topic "
+                + topic
+                + " exists. To add partitions: millrace topics alter "
+                + topic
+                + " --partitions N");
+      }
+      if (!deadLetterTopic.isEmpty()) {
+        setup.wouldCreate(NewTopic.of(deadLetterTopic, 1, NewTopic.BROKER_DEFAULT));
+      }
       if (dryRun.stops(console, () -> preview(topic))) {
         return ExitCode.OK;
       }
-      boolean isNew =
-          setup.createTopic(
-              NewTopic.of(topic, partitions, NewTopic.BROKER_DEFAULT)
-                  .withConfigs(NewTopic.queue(topic).configs()));
+      boolean isNew = setup.createTopic(wanted);
       if (!deadLetterTopic.isEmpty()) {
         setup.createDeadLetterTopic(deadLetterTopic);
       }
@@ -111,5 +134,20 @@ final class QueueCreateCommand implements Callable<Integer> {
     configs.forEach(
         (key, value) -> changes.add("set " + key + " of group " + queue.group() + " to " + value));
     return changes;
+  }
+
+  /** The coordinator would refuse only after the topics and configs have been changed. */
+  private void requireShareGroup(Admin admin) {
+    String group = queue.group();
+    GroupType type =
+        GroupChoice.find(admin.describeGroups(List.of(group)), group, cluster)
+            .map(GroupDescription::type)
+            .orElse(GroupType.SHARE);
+    if (type != GroupType.SHARE) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "group '" + group + "' is a " + type + " group, not a share group",
+          "Choose another name with --group.");
+    }
   }
 }

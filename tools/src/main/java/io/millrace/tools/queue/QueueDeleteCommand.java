@@ -9,8 +9,10 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.groups.GroupChoice;
 import io.millrace.tools.groups.GroupText;
 import io.millrace.tools.groups.QueueSummary;
+import io.millrace.tools.output.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +56,7 @@ final class QueueDeleteCommand implements Callable<Integer> {
       if (!keepTopic) {
         requireOwnTopic(admin);
       }
+      requireNoReceivers(admin, group);
       String change =
           "delete queue %s with %s for good%s"
               .formatted(
@@ -124,5 +127,22 @@ final class QueueDeleteCommand implements Callable<Integer> {
         ExitCode.FAILED,
         "cannot delete topic " + queue.topic() + ": " + reason,
         "Nothing was changed. To delete only this group's queue, add --keep-topic.");
+  }
+
+  private void requireNoReceivers(Admin admin, String group) {
+    int members =
+        GroupChoice.find(admin.describeGroups(List.of(group)), group, cluster)
+            .map(found -> found.members().size())
+            .orElse(0);
+    if (members > 0) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "group '"
+              + group
+              + "' has "
+              + GroupText.count(members, "member")
+              + ", so nothing was deleted",
+          "Stop the receivers first. To see them: millrace groups members " + ShellWord.of(group));
+    }
   }
 }

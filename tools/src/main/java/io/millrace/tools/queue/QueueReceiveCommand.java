@@ -11,6 +11,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.cli.StopSignal;
 import io.millrace.tools.cli.TopicArgument;
 import io.millrace.tools.output.Json;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace queue receive jobs",
-      "  millrace queue receive jobs --group audit --json --idle-timeout-ms 5000",
+      "  millrace queue receive jobs --group audit --json --idle-timeout-ms 1m",
       "  millrace queue receive jobs --max-messages 1 --outcome reject",
       "",
       "A message is acknowledged after it is printed. To look at messages without taking them: millrace queue peek jobs"
@@ -95,6 +96,7 @@ final class QueueReceiveCommand implements Callable<Integer> {
   public Integer call() {
     String topic = topicArgument.name();
     format.prepare(console.json());
+    format.warnings(console.json()).forEach(console::warn);
     requirePositive("--max-messages", maxMessages);
     requirePositive("--idle-timeout-ms", idleTimeoutMs);
     QueueBuilder<byte[], byte[]> builder =
@@ -134,7 +136,12 @@ final class QueueReceiveCommand implements Callable<Integer> {
       }
       console
           .err()
-          .println("Topic " + topic + " does not exist yet. Waiting for its first message.");
+          .println(
+              "Topic "
+                  + topic
+                  + " does not exist yet. "
+                  + NameKind.TOPIC.guess(cluster, topic)
+                  + "Waiting for its first message.");
     }
   }
 

@@ -20,8 +20,17 @@ record QueueSetup(Admin admin, ClusterOptions cluster) {
 
   /** Returns false if the topic exists. */
   boolean createTopic(NewTopic topic) {
+    return createTopic(topic, false);
+  }
+
+  /** Returns false if the topic exists, and fails if it cannot be created. */
+  boolean wouldCreate(NewTopic topic) {
+    return createTopic(topic, true);
+  }
+
+  private boolean createTopic(NewTopic topic, boolean validateOnly) {
     try {
-      cluster.await(admin.createTopic(topic));
+      cluster.await(admin.createTopics(List.of(topic), validateOnly).get(topic.name()));
       return true;
     } catch (MillraceException e) {
       if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {

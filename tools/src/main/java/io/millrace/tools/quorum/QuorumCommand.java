@@ -21,6 +21,6 @@ import picocli.CommandLine.Command;
       "  millrace quorum describe",
       "  millrace quorum add 4",
       "  millrace quorum replace 3 4          node 4 replaces node 3",
-      "  millrace quorum recover FILE         after most voters are lost for good"
+      "  millrace quorum recover node.properties --dry-run    after most voters are lost for good"
     })
 public final class QuorumCommand extends CommandGroup {}

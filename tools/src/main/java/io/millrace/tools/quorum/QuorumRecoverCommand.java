@@ -9,6 +9,7 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.node.ConfigOption;
 import io.millrace.tools.output.ShellWord;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -84,8 +87,14 @@ final class QuorumRecoverCommand implements Callable<Integer> {
     try (QuorumRecovery recovery = new QuorumRecovery(node, backup, Clock.system())) {
       for (String topic : keepRecords) {
         if (recovery.plan().image().topics().topic(topic) == null) {
+          List<String> known = new ArrayList<>();
+          recovery.plan().image().topics().byName().forEach(one -> known.add(one.name()));
           throw CommandFailure.usage(
-              "--keep-records names " + topic + ", but the metadata has no such topic");
+              ("--keep-records names "
+                      + topic
+                      + ", but the metadata has no such topic. "
+                      + NameKind.didYouMean(known, topic))
+                  .strip());
         }
       }
       RecoveryReport report = new RecoveryReport(console, node.quorum().nodeId(), recovery.plan());

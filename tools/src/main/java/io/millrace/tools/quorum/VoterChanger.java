@@ -10,9 +10,11 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class VoterChanger {
 
   private static final long LOOK_MILLIS = 200;
+
+  /** The controller counts a voter as down after this silence. */
+  private static final long ALIVE_MILLIS = 2_000;
 
   /** A node announces itself every second, and again to each new leader. */
   private static final int LOOKS_FOR_OBSERVER = 15;
@@ -75,15 +80,39 @@ final class VoterChanger {
 
   /** The changes that {@link #add} and {@link #remove} would make. */
   List<String> preview(@Nullable Integer added, int removed) {
-    List<Replica> voters = describe().voters();
+    QuorumDescription quorum = describe();
+    Map<Integer, Boolean> alive = new TreeMap<>();
+    quorum
+        .voters()
+        .forEach(voter -> alive.put(voter.id(), quorum.hasAnsweredWithin(voter, ALIVE_MILLIS)));
     List<String> changes = new ArrayList<>();
-    if (added != null && find(voters, added) == null) {
+    if (added != null && alive.putIfAbsent(added, true) == null) {
       changes.add("make node " + awaitObserver(added).id() + " a voter");
     }
-    if (find(voters, removed) != null) {
+    if (alive.remove(removed) == null) {
+      console.say("Node " + removed + " is not a voter.");
+    } else {
+      requireMajority(alive, removed);
       changes.add("remove node " + removed + " from the voters");
     }
     return changes;
+  }
+
+  /** Predicts the refusals of the controller, whose request has no validate-only mode. */
+  private static void requireMajority(Map<Integer, Boolean> alive, int removed) {
+    if (alive.isEmpty()) {
+      throw new CommandFailure(
+          "node " + removed + " is the only voter. Add another one before you remove it");
+    }
+    int answering = Collections.frequency(alive.values(), true);
+    if (answering <= alive.size() / 2) {
+      throw new CommandFailure(
+          "the metadata quorum would stop: of the voters "
+              + alive.keySet()
+              + ", only "
+              + answering
+              + " would answer. Start or replace the others first");
+    }
   }
 
   /** Shows the voters after a change. */

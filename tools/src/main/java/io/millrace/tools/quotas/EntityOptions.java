@@ -5,7 +5,10 @@ import io.millrace.protocol.quota.QuotaType;
 import io.millrace.server.network.IpAddresses;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
+import java.util.Collection;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -74,5 +77,15 @@ final class EntityOptions {
           "use either " + option + " with a name, or " + option + "-defaults");
     }
     return isDefault ? QuotaEntity.DEFAULT : name;
+  }
+
+  /** The nearest matches of the user and the client id, among those that have quotas. */
+  String guess(Collection<QuotaEntity> existing) {
+    return NameKind.didYouMean(
+        existing.stream()
+            .flatMap(one -> one.names().values().stream())
+            .filter(name -> !name.equals(QuotaEntity.DEFAULT))
+            .toList(),
+        Stream.concat(Stream.ofNullable(user), Stream.ofNullable(clientId)).toArray(String[]::new));
   }
 }

@@ -32,8 +32,11 @@ final class QuotasListCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, String> filter = options.isGiven() ? options.entity().names() : Map.of();
     Table table = new Table("USER", "CLIENT ID", "IP", "QUOTA", "LIMIT PER BROKER");
+    String guess;
     try (Admin admin = cluster.admin()) {
-      for (var quota : cluster.await(admin.listQuotas()).entrySet()) {
+      var quotas = cluster.await(admin.listQuotas());
+      guess = options.guess(quotas.keySet());
+      for (var quota : quotas.entrySet()) {
         if (quota.getKey().names().entrySet().containsAll(filter.entrySet())) {
           quota.getValue().forEach((type, limit) -> print(table, quota.getKey(), type, limit));
         }
@@ -41,7 +44,10 @@ final class QuotasListCommand implements Callable<Integer> {
     }
     if (table.isEmpty()) {
       console.say(
-          "No quotas are set" + (filter.isEmpty() ? "." : " for " + options.entity() + "."));
+          "No quotas are set"
+              + (filter.isEmpty()
+                  ? "."
+                  : (" for " + options.entity() + ". " + guess).stripTrailing()));
     } else {
       console.print(table);
     }

@@ -41,16 +41,20 @@ final class QuotasRemoveCommand implements Callable<Integer> {
     QuotaEntity entity = options.entity();
     List<QuotaType> named = keys.stream().map(options::type).toList();
     try (Admin admin = cluster.admin()) {
+      var quotas = cluster.await(admin.listQuotas());
       List<QuotaType> types =
-          cluster.await(admin.listQuotas()).getOrDefault(entity, Map.of()).keySet().stream()
+          quotas.getOrDefault(entity, Map.of()).keySet().stream()
               .filter(type -> named.isEmpty() || named.contains(type))
               .toList();
       if (types.isEmpty()) {
         throw new CommandFailure(
             ExitCode.FAILED,
             entity + " has no " + (keys.isEmpty() ? "quotas" : String.join(" or ", keys)),
-            "To see all quotas: millrace quotas list");
+            options.guess(quotas.keySet()) + "To see all quotas: millrace quotas list");
       }
+      named.stream()
+          .filter(type -> !types.contains(type))
+          .forEach(type -> console.warn(entity + " has no " + type.key()));
       if (dryRun.stops(
           console,
           () -> types.stream().map(type -> "remove " + type.key() + " of " + entity).toList())) {

@@ -48,7 +48,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
       Map<TopicPartition, PartitionReassignment> moving =
           new TreeMap<>(cluster.await(admin.listPartitionReassignments()));
       if (wait && why && console.json()) {
-        console.err().println("millrace: --why has no effect with --wait and --json");
+        console.warn("--why has no effect with --wait and --json");
       }
       // The cluster starts the moves of a drain or a new broker a few at a time.
       while (wait && !moving.isEmpty()) {

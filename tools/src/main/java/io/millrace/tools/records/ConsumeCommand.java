@@ -14,6 +14,7 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.StopSignal;
+import io.millrace.tools.output.CommandNameWriter;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -128,7 +129,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     var properties = cluster.properties();
     consumerProperties.forEach(properties::setProperty);
     warnOfIgnoredOptions(properties);
-    OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
+    OutputStream out = new BufferedOutputStream(standardOutput(), 1 << 16);
     String autoCommit = properties.getProperty("enable.auto.commit", "true").strip();
     boolean commits = !autoCommit.equalsIgnoreCase("false");
     ConsumerBuilder<byte[], byte[]> builder =
@@ -342,5 +343,15 @@ public final class ConsumeCommand implements Callable<Integer> {
         console.hint("Waiting for new records. Press Ctrl-C to stop.");
       }
     }
+  }
+
+  /**
+   * Bypasses {@link System#out}, which hides why a write fails, unless a caller in this process has
+   * redirected the command's output.
+   */
+  private OutputStream standardOutput() {
+    return console.out() instanceof CommandNameWriter
+        ? new FileOutputStream(FileDescriptor.out)
+        : System.out;
   }
 }

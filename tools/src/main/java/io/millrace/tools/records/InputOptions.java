@@ -90,6 +90,16 @@ final class InputOptions {
     }
   }
 
+  void warnOfIgnored(Console console, boolean hasArguments) {
+    String separator = kafkaProperties.get("key.separator");
+    if (separator != null && !separator.equals(keySeparator)) {
+      console.warn("the property key.separator has no effect without parse.key=true");
+    }
+    if (hasArguments && encoding != null) {
+      console.warn("--encoding has no effect on messages that are arguments");
+    }
+  }
+
   private void applyKafkaProperties() {
     boolean parsesKey =
         KafkaProperty.isOn("parse.key", kafkaProperties.getOrDefault("parse.key", "false"));

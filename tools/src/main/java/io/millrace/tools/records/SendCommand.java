@@ -13,6 +13,8 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.cli.TopicArgument;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +29,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The shared options and logic of the commands that send lines as records. */
+@NoEffect(of = "--ignore-partitions", without = "--json")
+@NoEffect(of = "--ignore-partitions", with = "--partition")
+@NoEffect(
+    of = {"--key-separator", "--null-marker", "--property"},
+    with = "--json",
+    without = "--csv")
 public abstract class SendCommand implements Callable<Integer> {
 
   @Mixin protected ClusterOptions cluster;
@@ -96,6 +104,7 @@ public abstract class SendCommand implements Callable<Integer> {
     topic = topicArgument.name();
     checkArguments(topic);
     input.check(console.json(), !givenLines().isEmpty());
+    input.warnOfIgnored(console, !givenLines().isEmpty());
     if (partition != null && partition < 0) {
       throw CommandFailure.usage("--partition is " + partition + ", expected 0 or more");
     }
@@ -151,6 +160,10 @@ public abstract class SendCommand implements Callable<Integer> {
         Producer<byte[], byte[]> producer = builder.build()) {
       TargetTopic target = new TargetTopic(cluster, admin, topic);
       boolean existed = target.exists();
+      String guess = existed ? "" : NameKind.TOPIC.guessForNew(cluster, topic);
+      if (!guess.isEmpty()) {
+        console.warn("topic " + topic + " is new. " + guess);
+      }
       prepareTopic(admin, topic, existed);
       if (partition != null) {
         target.require(partition);

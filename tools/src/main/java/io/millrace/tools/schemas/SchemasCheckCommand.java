@@ -27,6 +27,11 @@ final class SchemasCheckCommand extends RegistryCommand {
   int run(RegistryClient registry) throws IOException {
     List<String> problems = registry.incompatibilities(file.subject, file.read(registry));
     String level = registry.compatibility(file.subject);
+    boolean isNew = RegistryClient.ifExists(() -> registry.versions(file.subject, false)).isEmpty();
+    String guess = isNew ? guess(registry) : "";
+    if (!guess.isEmpty()) {
+      console.warn("subject " + file.subject + " does not exist. " + guess);
+    }
     if (console.json()) {
       console.printJson(
           new TreeMap<>(
@@ -42,7 +47,7 @@ final class SchemasCheckCommand extends RegistryCommand {
     } else if (!problems.isEmpty()) {
       console.say("Not compatible with " + file.subject + " (" + level + "):");
       problems.forEach(problem -> console.say("  " + problem));
-    } else if (RegistryClient.ifExists(() -> registry.versions(file.subject, false)).isEmpty()) {
+    } else if (isNew) {
       console.say("The schema is valid. " + file.subject + " has no versions to compare it with.");
     } else {
       console.say("Compatible with " + file.subject + " (" + level + ").");

@@ -1,6 +1,7 @@
 package io.millrace.tools.schemas;
 
 import io.millrace.schemas.client.RegistryClient;
+import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.ExitCode;
 import java.util.List;
@@ -72,8 +73,11 @@ final class SchemasDeleteCommand extends RegistryCommand {
   }
 
   private String preview(RegistryClient registry, @Nullable Integer number) {
+    List<Integer> versions =
+        number == null ? registry.versions(subject, permanent) : List.of(number);
+    requireDeletable(registry, versions);
     return "delete "
-        + text(number == null ? registry.versions(subject, permanent) : List.of(number))
+        + text(versions)
         + (permanent ? " for good. Records with these schemas can then no longer be decoded" : "");
   }
 
@@ -82,5 +86,32 @@ final class SchemasDeleteCommand extends RegistryCommand {
         + versions.stream().map(String::valueOf).collect(Collectors.joining(", "))
         + " of "
         + subject;
+  }
+
+  /** Predicts the refusals of the registry, whose API has no validate-only mode. */
+  private void requireDeletable(RegistryClient registry, List<Integer> versions) {
+    List<Integer> live =
+        RegistryClient.ifExists(() -> registry.versions(subject, false)).orElse(List.of());
+    for (int number : versions) {
+      String name = text(List.of(number));
+      if (permanent && live.contains(number)) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            name + " must be soft-deleted first",
+            "First delete it without --permanent.");
+      }
+      if (!permanent && !live.contains(number)) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            name + " is already soft-deleted",
+            "To remove it for good, add --permanent.");
+      }
+      for (int id :
+          RegistryClient.ifExists(() -> registry.referrers(subject, number)).orElse(List.of())) {
+        if (versions.stream().noneMatch(other -> registry.version(subject, other).id() == id)) {
+          throw new CommandFailure("schema " + id + " refers to " + name + ". Delete that first");
+        }
+      }
+    }
   }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace schemas show orders-value",
       "  millrace schemas show orders-value 2 > order.avsc",
-      "  millrace schemas show --id 17"
+      "  millrace schemas show --id 1"
     })
 final class SchemasShowCommand extends RegistryCommand {
   @Parameters(

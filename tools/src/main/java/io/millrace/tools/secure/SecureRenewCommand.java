@@ -48,6 +48,7 @@ final class SecureRenewCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, GeneralSecurityException {
+    CertificateAuthority.checkHosts(hosts);
     NodeSetup node = new NodeSetup(NodeFiles.HERE.ofNode(file, "secure renew"));
     node.requireSecured();
     CertificateAuthority authority = node.authority();

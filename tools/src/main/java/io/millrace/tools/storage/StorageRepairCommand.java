@@ -7,6 +7,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Confirmation;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +56,11 @@ final class StorageRepairCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       cluster.await(admin.describeCluster());
+      String guess = topic.isEmpty() ? "" : NameKind.TOPIC.guess(cluster, topic);
+      // Not an error, because a user who may repair the store need not see every topic.
+      if (!guess.isEmpty()) {
+        console.warn("found no topic " + topic + ". " + guess);
+      }
       console.say("The leaders are checking each uploaded segment.");
       console.out().flush();
       if (acceptLoss) {

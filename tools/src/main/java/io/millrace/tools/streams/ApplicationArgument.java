@@ -7,6 +7,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import picocli.CommandLine.Parameters;
 
 /** The application that a command works on. */
@@ -24,7 +25,7 @@ final class ApplicationArgument {
       throw new CommandFailure(
           ExitCode.FAILED,
           "there is no Kafka Streams application '" + id + "'",
-          "To see all: millrace streams list");
+          NameKind.GROUP.guess(cluster, id) + "To see all: millrace streams list");
     }
   }
 }

@@ -16,6 +16,7 @@ import io.millrace.concurrent.Futures;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.output.ShellWord;
 import java.util.HashMap;
 import java.util.List;
@@ -87,7 +88,9 @@ record ResetPlan(
         throw new CommandFailure(
             ExitCode.USAGE,
             "'" + topic + "' is not an internal topic of '" + application.id() + "'",
-            "To see its topics: millrace streams describe " + ShellWord.of(application.id()));
+            NameKind.didYouMean(allowed, topic)
+                + "To see its topics: millrace streams describe "
+                + ShellWord.of(application.id()));
       }
     }
     return named.stream().distinct().toList();

@@ -107,6 +107,10 @@ final class StreamsResetCommand implements Callable<Integer> {
       if (execute) {
         requireStopped(admin, application.description().group());
         plan.execute(admin, cluster);
+      } else if (isRefused(application.description().group())) {
+        // Not an error: scripts preview the reset before they stop the application.
+        console.warn(
+            "application '" + application.id() + "' has instances, so --execute would be refused");
       }
       if (console.json()) {
         printJson(plan);
@@ -149,7 +153,7 @@ final class StreamsResetCommand implements Callable<Integer> {
       return;
     }
     boolean isClassic = group.type() == GroupType.CLASSIC;
-    if (!force || !isClassic) {
+    if (isRefused(group)) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "application '" + group.groupId() + "' still has instances, so nothing was changed",
@@ -219,5 +223,9 @@ final class StreamsResetCommand implements Callable<Integer> {
     console.printJson(
         StreamsOutput.json(
             new Result(plan.application().id(), execute, offsets, plan.deleted(), plan.kept())));
+  }
+
+  private boolean isRefused(GroupDescription group) {
+    return !group.members().isEmpty() && !(force && group.type() == GroupType.CLASSIC);
   }
 }

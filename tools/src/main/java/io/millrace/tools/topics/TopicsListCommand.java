@@ -54,7 +54,7 @@ final class TopicsListCommand implements Callable<Integer> {
   public Integer call() {
     pattern.check(false);
     if (namesOnly && console.json()) {
-      console.err().println("millrace: --names has no effect with --json");
+      console.warn("--names has no effect with --json");
     }
     try (Admin admin = cluster.admin()) {
       if (deleted) {

@@ -1,9 +1,11 @@
 package io.millrace.tools.transactions;
 
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.cli.TimeArgument;
 import picocli.CommandLine.Option;
 
 /** The options that choose hanging transactions. */
+@NoEffect(of = "--older-than", without = "--hanging")
 final class HangingOptions {
 
   @Option(

@@ -28,18 +28,7 @@ public record KnownTransactions(
 
   /** Asks all brokers. Reports on standard error which ones did not answer. */
   public static KnownTransactions read(Admin admin, ClusterOptions cluster, Console console) {
-    TransactionListings listings = cluster.await(admin.listTransactions());
-    listings
-        .unanswered()
-        .forEach(
-            (broker, reason) ->
-                console
-                    .err()
-                    .println(
-                        "millrace: broker "
-                            + broker
-                            + " did not answer, so its transactions are missing: "
-                            + reason.getMessage()));
+    TransactionListings listings = list(admin, cluster, console);
     List<String> busy =
         listings.transactions().stream()
             .filter(each -> each.state().isOpen())
@@ -74,5 +63,22 @@ public record KnownTransactions(
   /** The open transaction of a producer; empty if no coordinator knows it. */
   public Optional<TransactionDescription> of(long producerId) {
     return open.stream().filter(each -> each.producerId() == producerId).findFirst();
+  }
+
+  /** Lists all ids, and names the brokers that do not answer. */
+  static TransactionListings list(Admin admin, ClusterOptions cluster, Console console) {
+    TransactionListings listings = cluster.await(admin.listTransactions());
+    listings
+        .unanswered()
+        .forEach(
+            (broker, reason) ->
+                console
+                    .err()
+                    .println(
+                        "millrace: broker "
+                            + broker
+                            + " did not answer, so its transactions are missing: "
+                            + reason.getMessage()));
+    return listings;
   }
 }

@@ -72,7 +72,7 @@ final class TransactionsAbortCommand implements Callable<Integer> {
     for (String id : ids) {
       Optional<TransactionDescription> found = KnownTransactions.find(answers, id, cluster);
       if (found.isEmpty()) {
-        TransactionsDescribeCommand.sayUnknown(id, console);
+        TransactionsDescribeCommand.sayUnknown(id, cluster, console);
         isDone = false;
       } else if (found.get().state() == TransactionState.ONGOING) {
         String age = TransactionText.age(found.get(), System.currentTimeMillis());
@@ -94,7 +94,7 @@ final class TransactionsAbortCommand implements Callable<Integer> {
     for (String id : ids) {
       Optional<TransactionDescription> found = KnownTransactions.find(answers, id, cluster);
       if (found.isEmpty() && confirmation.isDryRun()) {
-        TransactionsDescribeCommand.sayUnknown(id, console);
+        TransactionsDescribeCommand.sayUnknown(id, cluster, console);
       } else if (found.isPresent() && found.get().state() == TransactionState.ONGOING) {
         changes.add("abort the transaction of " + id + ", and discard its records");
       }

@@ -7,6 +7,7 @@ import io.millrace.client.TransactionDescription;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.groups.Ages;
 import io.millrace.tools.output.Table;
 import java.util.List;
@@ -46,7 +47,7 @@ final class TransactionsDescribeCommand implements Callable<Integer> {
         Optional<TransactionDescription> found = KnownTransactions.find(answers, id, cluster);
         if (found.isEmpty()) {
           foundAll = false;
-          sayUnknown(id, console);
+          sayUnknown(id, cluster, console);
         } else {
           describe(admin, found.get());
         }
@@ -56,9 +57,9 @@ final class TransactionsDescribeCommand implements Callable<Integer> {
   }
 
   /** Reports that a transactional id does not exist. */
-  static void sayUnknown(String id, Console console) {
+  static void sayUnknown(String id, ClusterOptions cluster, Console console) {
     console.err().println("millrace: transactional id '" + id + "' does not exist");
-    console.err().println("  To see all: millrace transactions list --all");
+    console.err().println("  " + NameKind.TRANSACTIONAL_ID.hint(cluster, id));
   }
 
   private void describe(Admin admin, TransactionDescription transaction) {

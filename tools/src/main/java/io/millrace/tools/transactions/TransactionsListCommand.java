@@ -8,6 +8,7 @@ import io.millrace.client.TransactionListing;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.groups.Ages;
 import io.millrace.tools.output.Table;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
       "  millrace transactions list --all",
       "  millrace transactions list --hanging"
     })
+@NoEffect(of = "--all", with = "--hanging")
 final class TransactionsListCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions cluster;
@@ -55,7 +57,7 @@ final class TransactionsListCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       if (all) {
-        printAll(cluster.await(admin.listTransactions()).transactions());
+        printAll(KnownTransactions.list(admin, cluster, console).transactions());
         return ExitCode.OK;
       }
       KnownTransactions known = KnownTransactions.read(admin, cluster, console);

@@ -54,6 +54,14 @@ final class PasswordOptions {
     return password;
   }
 
+  /** Fails as {@link #read} would, but asks nobody to type. */
+  @SuppressWarnings("SystemConsoleNull") // JDK 17 has no other test for a terminal
+  void check() {
+    if (!ask || file != null || System.console() == null) {
+      read();
+    }
+  }
+
   /** Prints a result, followed by the password if the user does not know it yet. */
   void report(Console console, String text, Map<String, String> json) {
     if (console.json()) {

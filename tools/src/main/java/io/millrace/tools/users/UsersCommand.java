@@ -7,6 +7,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.CommandGroup;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NameKind;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,9 +41,7 @@ public final class UsersCommand extends CommandGroup {
   static void requireExisting(ClusterOptions cluster, Admin admin, String name) {
     if (!exists(cluster, admin, name)) {
       throw new CommandFailure(
-          ExitCode.FAILED,
-          "user " + name + " does not exist",
-          "To see all users: millrace users list");
+          ExitCode.FAILED, "user " + name + " does not exist", NameKind.USER.hint(cluster, name));
     }
   }
 

@@ -37,6 +37,9 @@ final class UsersPasswordCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       UsersCommand.requireExisting(cluster, admin, name);
+      if (dryRun.isDryRun()) {
+        password.check();
+      }
       if (dryRun.stops(console, () -> List.of("replace the password of " + name))) {
         return ExitCode.OK;
       }

@@ -36,6 +36,20 @@ class ProfilesTest {
   }
 
   @Test
+  void misspeltSettingToRemove_isNamed() throws IOException {
+    StringWriter warnings = new StringWriter();
+
+    new Profiles(directory)
+        .save(
+            "prod",
+            Map.of("bootstrap.servers", "localhost", "acks", "1"),
+            List.of("akcs"),
+            new PrintWriter(warnings));
+
+    assertThat(warnings.toString()).contains("has no setting akcs. Did you mean acks?");
+  }
+
+  @Test
   void profileThatIsALink_staysOne() throws IOException {
     Path target = Files.writeString(directory.resolve("shared"), "bootstrap.servers=localhost");
     Path link = Files.createSymbolicLink(directory.resolve("prod.properties"), target);

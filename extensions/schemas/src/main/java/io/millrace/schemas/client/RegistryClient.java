@@ -75,6 +75,13 @@ public final class RegistryClient {
     return RegistryJson.version(subject, get(path(subject) + "/versions/" + which));
   }
 
+  /** The ids of the schemas that refer to this version and are not deleted. */
+  public List<Integer> referrers(String subject, int version) {
+    return RegistryJson.elements(get(path(subject) + "/versions/" + version + "/referencedby"))
+        .map(JsonNode::asInt)
+        .toList();
+  }
+
   public SchemaDefinition schema(SchemaId id) {
     return RegistryJson.definition(get(path(id)));
   }
