@@ -7,6 +7,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.NoEffect;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Mixin;
       "  millrace perf consume                                  fills a temporary topic first",
       "  millrace perf consume --topic orders --duration 30s    only reads, and commits no offsets"
     })
+@NoEffect(of = "--record-size", with = "--topic")
 final class PerfConsumeCommand implements Callable<Integer> {
 
   private static final Duration POLL = Duration.ofMillis(20);

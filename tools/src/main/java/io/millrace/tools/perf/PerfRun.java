@@ -2,18 +2,22 @@ package io.millrace.tools.perf;
 
 import io.millrace.client.Admin;
 import io.millrace.client.Consumer;
+import io.millrace.client.CreatedTopic;
+import io.millrace.client.DeletedTopic;
 import io.millrace.client.MillraceException;
 import io.millrace.client.NewTopic;
 import io.millrace.client.OffsetReset;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.Producer;
 import io.millrace.client.TopicPartition;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.StopSignal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,7 @@ final class PerfRun implements AutoCloseable {
   private final Admin admin;
   private final StopSignal signal;
   private volatile boolean isStopped;
-  private @Nullable String created;
+  private @Nullable CreatedTopic created;
 
   PerfRun(ClusterOptions cluster, Console console) {
     this.cluster = cluster;
@@ -50,11 +54,10 @@ final class PerfRun implements AutoCloseable {
             .filter(broker -> !broker.fenced())
             .count();
     NewTopic topic = options.temporary((int) live);
-    cluster.await(admin.createTopic(topic));
-    created = topic.name();
+    created = cluster.await(admin.createTopic(topic));
     note(
         "Created "
-            + created
+            + topic.name()
             + " (partitions: "
             + topic.partitions()
             + ", replicas: "
@@ -93,14 +96,22 @@ final class PerfRun implements AutoCloseable {
    */
   Consumer<byte[], byte[]> consumer(Map<TopicPartition, Long> starts) {
     Properties properties = cluster.properties();
-    properties
-        .keySet()
-        .removeIf(key -> key.toString().startsWith("group.") || key.equals("enable.auto.commit"));
+    properties.keySet().removeIf(key -> isForGroups(key.toString()));
+    cluster.givenSettings().keySet().stream()
+        .filter(PerfRun::isForGroups)
+        .forEach(
+            key ->
+                console.warn(
+                    "-X " + key + " has no effect, because the measurement joins no group"));
     Consumer<byte[], byte[]> consumer =
         Consumer.builder().offsetReset(OffsetReset.EARLIEST).properties(properties).build();
     consumer.assign(starts.keySet());
     starts.forEach(consumer::seek);
     return consumer;
+  }
+
+  private static boolean isForGroups(String key) {
+    return key.startsWith("group.") || key.equals("enable.auto.commit");
   }
 
   /** How long the cluster may make no progress. */
@@ -130,15 +141,48 @@ final class PerfRun implements AutoCloseable {
   public void close() {
     try (admin) {
       if (created != null) {
-        cluster.await(admin.deleteTopic(created));
-        note("Removed " + created);
+        delete(created.name());
+        purge(created);
       }
-    } catch (CommandFailure | MillraceException e) {
-      // Printed here, because an earlier failure of the run would suppress this one.
-      note("The temporary topic may still exist. To remove it: millrace topics delete " + created);
-      throw e;
     } finally {
       signal.done();
+    }
+  }
+
+  private void delete(String topic) {
+    try {
+      cluster.await(admin.deleteTopic(topic));
+      note("Removed " + topic);
+    } catch (CommandFailure | MillraceException e) {
+      // Printed here, because an earlier failure of the run would suppress this one.
+      note("The temporary topic may still exist. To remove it: millrace topics delete " + topic);
+      throw e;
+    }
+  }
+
+  /** Frees the disks now, because the grace period of a deleted topic can last for days. */
+  private void purge(CreatedTopic topic) {
+    try {
+      // A purge reads only the name and the id.
+      cluster.await(
+          admin.purgeTopic(
+              new DeletedTopic(
+                  topic.name(),
+                  topic.topicId(),
+                  topic.partitions(),
+                  Instant.EPOCH,
+                  Instant.EPOCH)));
+    } catch (CommandFailure | MillraceException e) {
+      boolean keepsNoDeletedTopics =
+          e instanceof MillraceException refusal
+              && refusal.error() == ErrorCode.UNSUPPORTED_VERSION;
+      if (!keepsNoDeletedTopics) {
+        console.warn(
+            "the records may still use disk space ("
+                + e.getMessage()
+                + "). To erase them: millrace topics purge "
+                + topic.name());
+      }
     }
   }
 }

@@ -30,7 +30,7 @@ class PerfCommandTest {
 
   @BeforeAll
   static void start() throws Exception {
-    node = new CommandNode(directory, Map.of());
+    node = new CommandNode(directory, Map.of("delete.topic.grace.ms", "86400000"));
   }
 
   @AfterAll
@@ -41,6 +41,7 @@ class PerfCommandTest {
   @AfterEach
   void noTemporaryTopicIsLeft() {
     assertThat(topics()).noneMatch(name -> name.startsWith("millrace-perf-"));
+    assertThat(node.node().image().topics().deleted().size()).isZero();
   }
 
   private static List<String> topics() {
