@@ -68,13 +68,18 @@ public final class CommandNode implements AutoCloseable {
 
   /** Runs any command in this process. */
   public static Ended execute(List<String> words) {
-    CommandLine commandLine = Main.commandLineFor(words.toArray(String[]::new));
+    CommandLine commandLine = commandLine(words);
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
     commandLine.setErr(new PrintWriter(err));
     int code = commandLine.execute(words.toArray(String[]::new));
     return new Ended(code, out.toString(), err.toString());
+  }
+
+  /** The part of the tree of commands that these words need. */
+  public static CommandLine commandLine(List<String> words) {
+    return Main.commandLineFor(words.toArray(String[]::new));
   }
 
   @Override
