@@ -120,9 +120,6 @@ public final class ConsumeCommand implements Callable<Integer> {
     topics.check();
     format.prepare(console.json());
     range.prepare(console, group != null);
-    if ("earliest".equalsIgnoreCase(consumerProperties.get(OFFSET_RESET))) {
-      range.preferBeginning();
-    }
     filter = search.filter();
     checkFlags();
     decoding.prepare(cluster, consumerProperties);

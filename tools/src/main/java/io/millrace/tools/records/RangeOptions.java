@@ -65,14 +65,7 @@ final class RangeOptions {
       throw CommandFailure.usage("--until-time is before --from-time");
     }
     // From the end to the end, there would be nothing to read.
-    if (untilTime != null || (exitAtEnd && !inGroup)) {
-      preferBeginning();
-    }
-  }
-
-  /** Starts at the beginning, unless another start is given. */
-  void preferBeginning() {
-    fromBeginning |= !hasPosition();
+    fromBeginning |= (untilTime != null || (exitAtEnd && !inGroup)) && !hasPosition();
   }
 
   private static @Nullable Long time(String flag, @Nullable String text, Console console) {

@@ -132,6 +132,7 @@ class LoadAndSearchTest {
     CommandNode.get(node.admin().createTopic(NewTopic.of("invoices", 3, 1)));
     try (var producer =
         Producer.builder().bootstrapServers(node.bootstrap()).transactionalId("billing").build()) {
+      // A transaction can write only after the markers of the one before it, so "c" is visible.
       for (String value : List.of("a", "b", "c", "aborted")) {
         var transaction = producer.beginTransaction();
         for (int partition = 0; partition < 2; partition++) {

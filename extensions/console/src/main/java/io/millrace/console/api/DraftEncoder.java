@@ -88,6 +88,10 @@ final class DraftEncoder {
       return SchemaRoutes.withRegistry(
           request, registry -> withSchema(new TopicSchema(registry, topic, part), part, text));
     }
+    if (original != null && !List.of("hex", "base64", DataFormat.PROTOBUF).contains(format)) {
+      // The original's schema id would make text or a number pass for encoded data.
+      headers.removeIf(header -> header.key().equals(part.header()));
+    }
     if (DataFormat.names().contains(format)) {
       return inFormat(part, format, text);
     }

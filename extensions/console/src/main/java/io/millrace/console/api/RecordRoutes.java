@@ -45,8 +45,6 @@ final class RecordRoutes {
   }
 
   private static RecordView view(Request request, @Nullable Map<String, String> protoFiles) {
-    request.allowOnly(
-        "maxBytes", "decode", "keyFormat", "keyMessage", "valueFormat", "valueMessage");
     ConsumerRecord<byte[], byte[]> record = read(request);
     return RecordView.of(new Decoding(request, protoFiles).decode(record), maxBytes(request));
   }

@@ -86,7 +86,12 @@ final class SearchRoutes {
         remaining,
         remaining == 0 ? null : OffsetRange.toCursor(result.remaining()),
         scope.tail(),
-        Stream.of(scope.warnings().stream(), decoding.warnings(), warnings(missing))
+        Stream.of(
+                scope.warnings().stream(),
+                decoding.warnings(),
+                warnings(missing)
+                    .map(
+                        warning -> (remaining > 0 ? "At the start of the search, " : "") + warning))
             .flatMap(Function.identity())
             .toList());
   }

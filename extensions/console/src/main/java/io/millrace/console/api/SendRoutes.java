@@ -3,6 +3,7 @@ package io.millrace.console.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
+import io.millrace.concurrent.Clock;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
@@ -12,12 +13,11 @@ import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.schemas.client.RecordPart;
 import io.millrace.schemas.client.RegistryClient;
-import io.millrace.schemas.client.RegistryException;
+import io.millrace.schemas.client.SchemaVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Sends new records and changed copies, and describes the schemas that they should have. */
 final class SendRoutes {
@@ -27,40 +27,47 @@ final class SendRoutes {
       long timestamp,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
+  private final SchemaCheck check = new SchemaCheck(Clock.system());
+
   private SendRoutes() {}
 
   static void addTo(Router router) {
+    SendRoutes routes = new SendRoutes();
     router.get("/api/v1/topics/{topic}/schemas", SendRoutes::schemas);
-    router.post("/api/v1/topics/{topic}/records", SendRoutes::send);
+    router.post("/api/v1/topics/{topic}/records", routes::send);
     router.post(
-        RecordRoutes.RECORD + "/resend", request -> RecordReaders.inTurn(() -> resend(request)));
+        RecordRoutes.RECORD + "/resend",
+        request -> RecordReaders.inTurn(() -> routes.resend(request)));
   }
 
   private static Map<String, TopicSchema.Description> schemas(Request request)
       throws InterruptedException {
     request.allowOnly("keyMessage", "valueMessage");
     String topic = VisibleTopics.named(request).name();
-    if (request.caller().schemaRegistry().isEmpty()) {
+    RegistryClient registry = request.caller().schemaRegistry().orElse(null);
+    if (registry == null) {
       return Map.of();
     }
-    return RecordReaders.inTurn(
-        () -> SchemaRoutes.withRegistry(request, registry -> schemas(request, registry, topic)));
-  }
-
-  private static Map<String, TopicSchema.Description> schemas(
-      Request request, RegistryClient registry, String topic) {
     Map<String, TopicSchema.Description> schemas = new TreeMap<>();
     for (RecordPart part : RecordPart.values()) {
-      new TopicSchema(registry, topic, part)
-          .describe(request.query(part + "Message").orElse(null))
-          .ifPresent(schema -> schemas.put(part.toString(), schema));
+      TopicSchema schema = new TopicSchema(registry, topic, part);
+      String message = request.query(part + "Message").orElse(null);
+      // Only the parsing takes a turn, so that a registry that is down does not hold up searches.
+      SchemaVersion latest =
+          SchemaRoutes.withRegistry(request, any -> schema.latest()).orElse(null);
+      if (latest != null) {
+        schemas.put(
+            part.toString(),
+            RecordReaders.inTurn(
+                () -> SchemaRoutes.withRegistry(request, any -> schema.describe(latest, message))));
+      }
     }
     return schemas;
   }
 
-  private static Response send(Request request) throws InterruptedException {
+  private Response send(Request request) throws InterruptedException {
     Draft draft = request.body(Draft.class);
- String topic = writable(request, request.path("topic"), draft);
+    String topic = writable(request, request.path("topic"), draft);
     if (draft.topic() != null) {
       throw new IllegalArgumentException("'topic' is only for a resend; the path names the topic");
     }
@@ -68,15 +75,18 @@ final class SendRoutes {
     Inputs.required("value", draft.value());
     DraftEncoder encoder = new DraftEncoder(request, topic, draft, null);
     // Parsed schemas can be as large as records.
-    return produce(request,
+    return produce(
+        request,
         draft,
         draft.needsSchemas() ? RecordReaders.inTurn(encoder::encode) : encoder.encode());
   }
 
-  private static Response resend(Request request) {
+  private Response resend(Request request) {
     Draft draft = request.body(Draft.class);
-    String topic = writable(request, Objects.requireNonNullElse(draft.topic(), request.path("topic")), draft);
-    return produce(request,
+    String topic =
+        writable(request, Objects.requireNonNullElse(draft.topic(), request.path("topic")), draft);
+    return produce(
+        request,
         draft,
         new DraftEncoder(request, topic, draft, RecordRoutes.read(request)).encode());
   }
@@ -85,17 +95,18 @@ final class SendRoutes {
   private static String writable(Request request, String name, Draft draft) {
     TopicImage topic = VisibleTopics.named(request, name);
     request.caller().require(AclOperation.WRITE, Resource.topic(name));
-    if (draft.partition() != null) { VisibleTopics.partition(topic, draft.partition()); }
-return name;
+    if (draft.partition() != null) {
+      VisibleTopics.partition(topic, draft.partition());
+    }
+    return name;
   }
 
-  private static Response produce(
-      Request request, Draft draft, ProducerRecord<byte[], byte[]> record) {
+  private Response produce(Request request, Draft draft, ProducerRecord<byte[], byte[]> record) {
     List<String> objections =
         request
             .caller()
             .schemaRegistry()
-            .map(registry -> objections(registry, record))
+            .map(registry -> check.objections(registry, record, draft.strict()))
             .orElse(List.of());
     if (draft.strict() && !objections.isEmpty()) {
       throw new HttpException(409, "Nothing was sent. " + String.join(" ", objections));
@@ -103,17 +114,5 @@ return name;
     RecordMetadata sent = request.caller().producer().send(record).join();
     return Response.json(
         201, new Sent(sent.partition(), sent.offset(), sent.timestamp(), objections));
-  }
-
-  private static List<String> objections(
-      RegistryClient registry, ProducerRecord<byte[], byte[]> record) {
-    try {
-      return Stream.of(RecordPart.values())
-          .flatMap(
-              part -> new TopicSchema(registry, record.topic(), part).objection(record).stream())
-          .toList();
-    } catch (RegistryException | IllegalArgumentException e) {
-      return List.of("The record cannot be checked against the topic's schemas: " + e.getMessage());
-    }
   }
 }

@@ -32,12 +32,8 @@ record TopicSchema(RegistryClient registry, String topic, RecordPart part) {
       List<String> messages,
       @Nullable String sample) {}
 
-  /** The latest version, with a sample of a message or of the whole schema. */
-  Optional<Description> describe(@Nullable String message) {
-    return latest().map(version -> describe(version, message));
-  }
-
-  private Description describe(SchemaVersion version, @Nullable String message) {
+  /** A version, with a sample of a message or of the whole schema. */
+  Description describe(SchemaVersion version, @Nullable String message) {
     ParsedSchema schema = parse(version);
     List<MessageType> types =
         schema instanceof ProtobufSchema file ? file.messageTypes() : List.of();
@@ -131,7 +127,7 @@ record TopicSchema(RegistryClient registry, String topic, RecordPart part) {
     return part.subject(topic);
   }
 
-  private Optional<SchemaVersion> latest() {
+  Optional<SchemaVersion> latest() {
     return RegistryClient.ifExists(() -> registry.version(subject(), RegistryClient.LATEST));
   }
 

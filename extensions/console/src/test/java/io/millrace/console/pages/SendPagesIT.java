@@ -283,6 +283,8 @@ class SendPagesIT {
     assertThat(send("scripted", "value: '00000000080000'").has("warnings")).isFalse();
     api.call(409, "POST", route("scripted", 0, 0) + "/resend", "{strict: true}");
     api.call(400, "POST", route("scripted", 0, 0) + "/resend", "{valueFormat: 'schema'}");
+    send("scripted", "value: '0000', headers: [{name: '__value_schema_id', value: '0000000008'}]");
+    api.call(409, "POST", route("scripted", 0, 3) + "/resend", "{value: 'text', strict: true}");
   }
 
   @Test

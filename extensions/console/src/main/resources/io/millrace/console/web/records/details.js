@@ -30,7 +30,7 @@ export function recordColumns(view, topic, onSent) {
       (record) => button(record.offset, () => openRecord(view, topic, record, onSent), "link opens-row"),
       "number",
     ],
-    ["Format", formatBadges, "nowrap optional"],
+    ["Format", formatBadges, "nowrap"],
     ["Key", (record) => preview(record.key, view.query.search), "mono clip"],
     ["Value", (record) => preview(record.value, view.query.search), "mono clip fill"],
   ];

@@ -15,7 +15,9 @@ export function draftOf(content, part) {
   const { decoded, text } = content;
   if (content.truncated || decoded?.json?.truncated) return undefined;
   const json = decoded?.json?.text;
-  if (json !== undefined)
+  // The node cannot tell that JSON from an outdated .proto file lacks fields of the registered schema.
+  const lacksFields = decoded?.problem && decoded.format === "schema";
+  if (json !== undefined && !lacksFields)
     return { text: part === "key" ? json : String(prettyJson(json, false)), format: decoded?.format ?? "schema" };
   // A browser removes line ends from the field of the key, and carriage returns from that of the value.
   return text === undefined || (part === "key" ? /[\r\n]/ : /\r/).test(text)

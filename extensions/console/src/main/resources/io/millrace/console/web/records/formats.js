@@ -89,7 +89,10 @@ export function protoChooser(topic) {
  * @param {"key" | "value"} part
  */
 export function messageInput(view, part) {
-  return input("Message", `${part}Message`, { value: view.query[`${part}Message`], placeholder: "The only one" });
+  return input("Message", `${part}Message`, {
+    value: view.query[`${part}Message`],
+    placeholder: "Needed if there are several",
+  });
 }
 
 /**

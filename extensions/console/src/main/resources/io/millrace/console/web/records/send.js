@@ -74,7 +74,7 @@ export function sendTombstone(view, topic, onSent, { record, route }) {
     danger: true,
     body: () => html`<p class="mono wrap">${preview(record.key)}</p>
       <p>A record with the same key and headers and a null value goes to partition ${record.partition} of ${topic}.
-        If the topic is compacted, all earlier records of the key in that partition are then deleted, also newer ones than this.</p>`,
+        If the topic is compacted, all earlier records of the key in that partition are then deleted, including those written after this record.</p>`,
     post: (_, strict) => send("POST", `${route}/resend`, { value: null, strict }),
   });
 }
