@@ -12,6 +12,31 @@ tests:
         eval_time: 110m
         exp_samples: [{labels: '{alertname="MillraceNodeDown"}', value: 1}]
 
+  # A voter has restarted, and waits for its quorum.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="millrace"}', values: 1x120}
+      - {series: 'millrace_cluster_brokers{job="millrace"}', values: 3x60}
+      - {series: 'millrace_node_running{job="millrace"}', values: 1x60 0x60}
+      - {series: 'millrace_quorum_has_leader{job="millrace"}', values: 1x60 0x60}
+    promql_expr_test:
+      - {expr: 'ALERTS{job="millrace"}', eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{job="millrace",alertstate="firing"})
+        eval_time: 110m
+        exp_samples:
+          - {labels: '{alertname="MillraceNodeDown"}', value: 1}
+          - {labels: '{alertname="MillraceNoController"}', value: 1}
+
+  # A node crashes during each start.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="millrace"}', values: 0 1 0 1 0}
+      - {series: 'millrace_node_running{job="millrace"}', values: _ 0 stale 0 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{job="millrace",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{alertname="MillraceNodeDown"}', value: 1}]
+
   - interval: 1m
     input_series:
       - {series: 'millrace_cluster_brokers_down{job="millrace"}', values: 0x60 1x60}

@@ -4,23 +4,25 @@ groups:
   - name: millrace
     rules:
       - alert: MillraceNodeDown
-        expr: up{job=~".*millrace.*"} == 0
+        # One rule for both states, so that it also fires for a node that crashes during each start.
+        expr: up{job=~".*millrace.*"} == 0 or millrace_node_running == 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot be scraped"
+          summary: "{{ $labels.instance }} cannot be scraped, or does not finish starting or stopping"
           description: >-
             Run 'millrace node status' on its machine and read its log. If the node runs, request /metrics with curl. The
-            answer says whether it is still starting, or which login, permission or host name is missing.
+            answer says which login, permission or host name is missing.
           console: &console >-
-            {{ with printf "up{job=%q} == 1" $labels.job | query }}http://{{ sortByLabel "instance" . | first | label "instance" }}/{{ end }}
+            {{ with printf "up{job=%q} == 1 unless on (job, instance) millrace_node_running == 0" $labels.job
+            | query }}http://{{ sortByLabel "instance" . | first | label "instance" }}/{{ end }}
 
       - alert: MillraceMetricsAbsent
         # No job at all, a job that has lost all its targets, or a target that answers without these metrics.
         expr: >-
           absent(up{job=~".*millrace.*"})
           or (count by (job) (max_over_time(up{job=~".*millrace.*"}[1d])) unless count by (job) (up))
-          or (up{job=~".*millrace.*"} == 1 unless on (job, instance) millrace_cluster_brokers)
+          or (up{job=~".*millrace.*"} == 1 unless on (job, instance) (millrace_cluster_brokers or millrace_node_running == 0))
         for: 5m
         labels: {severity: critical}
         annotations:

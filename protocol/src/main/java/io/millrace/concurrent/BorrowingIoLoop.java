@@ -1,10 +1,12 @@
 package io.millrace.concurrent;
 
+import io.millrace.api.Internal;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
 
   private final Clock clock = Clock.system();
   private final Standby standby;
+
+  /** Only metrics read this flag, so its accesses are opaque and need no fence. */
+  private final AtomicBoolean working = new AtomicBoolean();
 
   // Confined to the loop's own thread.
   private @Nullable ThreadEventLoop promised;
@@ -66,6 +71,22 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
     return promised == loop;
   }
 
+  /**
+   * Whether a thread serves this loop's connections or runs its tasks, instead of waiting for the
+   * sockets or borrowing another loop. Any thread.
+   */
+  @Internal
+  public boolean isWorking() {
+    return working.getOpaque();
+  }
+
+  /** This is the only method that Netty calls between waiting for the sockets and serving them. */
+  @Override
+  protected boolean isSuspensionSupported() {
+    working.setOpaque(true);
+    return false;
+  }
+
   @Override
   protected void run() {
     try {
@@ -95,10 +116,16 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
       }
       promised = null;
     }
+    return awaitAndServeSockets();
+  }
+
+  private int awaitAndServeSockets() {
+    working.setOpaque(false);
     return super.runIo();
   }
 
   private void borrow(ThreadEventLoop loop, long startNanos) {
+    working.setOpaque(false);
     try {
       if (!loop.borrow(this::runTasksInBetween)) {
         return;
@@ -128,7 +155,7 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
   }
 
   private void serveOnce() {
-    super.runIo();
+    awaitAndServeSockets();
     runAllTasks(TASKS_NANOS);
   }
 }

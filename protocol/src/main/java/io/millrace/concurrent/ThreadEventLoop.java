@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import io.millrace.api.Internal;
 import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -174,6 +175,12 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     if (!queue.isEmpty() || (first != null && first.deadlineNanos - alarmNanos < 0)) {
       wakeIfAsleep();
     }
+  }
+
+  /** Whether the loop's own thread or a borrower is running the loop. Any thread. */
+  @Internal
+  public boolean isWorking() {
+    return turn.isLocked();
   }
 
   /** The number of queued tasks; an estimate while other threads submit tasks. Any thread. */

@@ -24,6 +24,7 @@ import io.millrace.metadata.publish.SeenHistory;
 import io.millrace.metadata.quorum.KnownVoters;
 import io.millrace.metadata.quorum.QuorumConfig;
 import io.millrace.metadata.quorum.QuorumGeneration;
+import io.millrace.metadata.quorum.RaftMetrics;
 import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterSurvey;
@@ -358,6 +359,12 @@ public final class MetadataNode implements AutoCloseable {
   public boolean isActiveController() {
     Voter own = voter;
     return own != null && own.controller.isActive();
+  }
+
+  @Internal
+  public RaftMetrics raftMetrics() {
+    Voter own = voter;
+    return own == null ? RaftMetrics.unattached() : own.quorum.metrics();
   }
 
   /** See {@link Controller#uncleanElections}. 0 unless this node is a voter. */

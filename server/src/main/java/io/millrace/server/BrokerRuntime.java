@@ -183,8 +183,7 @@ final class BrokerRuntime {
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     this.dispatcher =
         Handlers.create(
-            config,
-            node.health(),
+            node,
             BudgetedMetadata.start(metadata, budgets.of(HeapShare.METADATA), timers),
             registry,
             access,

@@ -54,8 +54,7 @@ final class Handlers {
    * @param random creates the ids of fetch sessions
    */
   static GuardedDispatcher create(
-      NodeConfig config,
-      NodeFindings health,
+      NodeContext node,
       MetadataClient metadata,
       PartitionRegistry registry,
       AccessControl access,
@@ -71,6 +70,8 @@ final class Handlers {
       LinkedTopics linked,
       Clock clock,
       SplittableRandom random) {
+    NodeConfig config = node.config();
+    NodeFindings health = node.health();
     ControllerCalls controller = new ControllerCalls(metadata);
     var dispatcher =
         new GuardedDispatcher(new Guards(config.acls().enabled(), access, metadata::image));
@@ -90,7 +91,8 @@ final class Handlers {
             new CoordinatorLinks(guard, groups::endTransaction),
             budgets.of(HeapShare.FETCH_SESSIONS),
             budgets.reads(),
-            misdirected));
+            misdirected,
+            node.metrics()));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock, linked));
     routes.addAll(GroupRoutes.of(groups, shares.leaders(), streamsTopics::create, metadata::image));

@@ -144,7 +144,7 @@ public final class NodeContext {
     return parts.get(HealthMonitor.class);
   }
 
-  /** They exist when the node is {@link #running}. */
+  /** They exist before the extensions start. */
   KafkaMBeans kafkaMBeans() {
     return parts.get(KafkaMBeans.class);
   }

@@ -45,13 +45,13 @@ final class NodeStart {
     var discovery = new VoterDiscovery(context, config.quorum().bootstrapServers());
     var quorum = new QuorumService(context, security, directories, discovery);
 
+    var mbeans = services.start(new KafkaMBeanService(context));
     var listeners = services.start(new ListenerService(context, security, quorum::image));
     services.start(directories);
     for (NodeExtension extension : context.environment().extensions()) {
       services.start(extension.create(context));
     }
     services.start(quorum);
-    BrokerRuntime runtime = null;
     var tools = services.start(new ControllerToolsService(context, security, quorum.metadata()));
     if (config.quorum().broker()) {
       DataDirectories logs = directories.ofLogs();
@@ -60,7 +60,7 @@ final class NodeStart {
       var objects = services.start(new ObjectStoreService(context, metadata));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
-      runtime = broker.runtime();
+      services.start(mbeans.ofBroker(broker.runtime(), listeners.server().loops()));
       String clusterId = quorum.join();
       tools.openWhenCurrent();
       services.start(new RecoveryCheck(context, logs, broker.runtime().logs(), quorum));
@@ -77,7 +77,7 @@ final class NodeStart {
       tools.openWhenCurrent();
       services.start(new HealthService(context, quorum.metadata(), null));
     }
-    services.start(new JmxMetrics(context, quorum.metadata(), runtime));
+    services.start(new JmxMetrics(context));
     return new Node(context, services, listeners.bound(), quorum.metadata());
   }
 

@@ -98,6 +98,10 @@ final class QuorumService implements NodeService {
     context
         .metrics()
         .add(Metric.AUDIT_BACKLOG_BYTES, "audit-backlog-bytes", metadata::auditBacklogBytes);
+    context
+        .metrics()
+        .add(Metric.UNCLEAN_ELECTIONS, "unclean-elections", metadata::uncleanElections);
+    context.parts().add(MetadataNode.class, metadata);
     metadata.listVoters(listed);
     keepPosition();
     security.follow(metadata.client());

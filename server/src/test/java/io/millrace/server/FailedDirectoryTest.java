@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.metrics.Metric;
 import io.millrace.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,8 @@ class FailedDirectoryTest {
     try (Admin admin = admin(crippled)) {
       Await.awaitTrue(
           () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
+      Await.eventually(
+          () -> assertThat(crippled.metrics().value(Metric.REPLICAS_OFFLINE.with())).hasValue(2));
       // Not created again in the good one: that would be a loss.
       assertThat(partitions(admin))
           .filteredOn(one -> one.leader() == null)

@@ -9,6 +9,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.jmx.KafkaMBeanServerBuilder;
 import io.millrace.server.jmx.KafkaMBeans;
 import io.millrace.server.jmx.KafkaNames;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -24,8 +26,11 @@ import javax.management.ObjectName;
 import javax.management.Query;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullUnmarked;
@@ -42,6 +47,8 @@ class KafkaMBeansTest {
   private static final String TOPICS = "kafka.server:type=BrokerTopicMetrics,name=";
   private static final String REPLICAS = "kafka.server:type=ReplicaManager,name=";
   private static final String CONTROLLER = "kafka.controller:type=KafkaController,name=";
+  private static final String STATE = "kafka.server:type=KafkaServer,name=BrokerState";
+  private static final String RAFT = "kafka.server:type=raft-metrics";
   private static final String TIMES = "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=";
 
   private final Map<Integer, NodeContext> nodes = new ConcurrentHashMap<>();
@@ -51,6 +58,7 @@ class KafkaMBeansTest {
   @BeforeAll
   void startThree(@TempDir Path directory) {
     configs = TestNodes.cluster(directory, 3);
+    configs.forEach(one -> one.setProperty("offsets.topic.num.partitions", "1"));
     configs.stream().map(this::start).toList().forEach(TestNodes::await);
     admin = Admin.create(client());
   }
@@ -142,17 +150,102 @@ class KafkaMBeansTest {
                 "kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent",
                 "MeanRate"))
         .isStrictlyBetween(0.0, 3.0);
+    assertThat(
+            sum(
+                "kafka.network:type=RequestMetrics,name=ErrorsPerSec,request=Produce,error=MESSAGE_TOO_LARGE",
+                "Count"))
+        .isEqualTo(1);
+    assertThat(sum(TIMES + "InitProducerId", "Count")).isPositive();
     assertThat(KafkaNames.ROWS)
+        .filteredOn(
+            row ->
+                !row.name().toString().contains("linux")
+                    || Files.isReadable(Path.of("/proc/self/io")))
         .allMatch(
             row ->
                 nodes.values().stream()
                     .anyMatch(one -> !one.kafkaMBeans().names(row.name()).isEmpty()));
+
+    admin
+        .deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
+    eventually(
+        () ->
+            assertThat(sum("kafka.log:type=Log,name=LogStartOffset,topic=orders,partition=0"))
+                .isEqualTo(3));
 
     admin.deleteTopics(List.of("orders")).all().get();
 
     var ofTopic = new ObjectName("*:topic=orders,*");
     awaitTrue(
         () -> nodes.values().stream().allMatch(one -> one.kafkaMBeans().names(ofTopic).isEmpty()));
+  }
+
+  @Test
+  void voterWithoutAQuorum_showsThatNoControllerIsActive(@TempDir Path directory) throws Exception {
+    var created = new CompletableFuture<NodeContext>();
+    var undone = new CompletableFuture<Void>();
+    NodeProgress progress =
+        new NodeProgress() {
+          @Override
+          public void undone() {
+            undone.complete(null);
+          }
+        };
+    var started = start(TestNodes.cluster(directory, 3).get(0), progress, created::complete);
+    KafkaMBeans beans = TestNodes.await(created).kafkaMBeans();
+    try {
+      assertThat(attribute(beans, CONTROLLER + "ActiveControllerCount", "Value")).isEqualTo(0L);
+      var leaders = new ObjectName(REPLICAS + "LeaderCount");
+      awaitTrue(() -> beans.read(leaders) != null);
+
+      assertThat(attribute(beans, STATE, "Value")).isEqualTo(1L);
+      assertThat(attribute(beans, RAFT, "current-leader")).isEqualTo(-1.0);
+      assertThat(beans.names(ObjectName.WILDCARD)).allMatch(name -> beans.read(name) != null);
+    } finally {
+      started.cancel(false);
+      TestNodes.await(undone);
+    }
+    assertThat(attribute(beans, STATE, "Value")).isEqualTo(7L);
+    assertThat(KafkaMBeanServerBuilder.remove(beans)).isFalse();
+  }
+
+  @Test
+  void runningNodes_agreeOnTheirLeaderAndItsLog() {
+    assertThat(nodes.keySet()).allMatch(id -> value(id, STATE, "Value") == 3);
+    eventually(
+        () -> {
+          int leader = (int) value(1, RAFT, "current-leader");
+          assertThat(nodes).containsKey(leader);
+          assertThat(attribute(nodes.get(leader).kafkaMBeans(), RAFT, "current-state"))
+              .isEqualTo("leader");
+          assertThat(value(leader, RAFT, "current-vote")).isEqualTo(leader);
+          assertThat(sum(RAFT, "high-watermark"))
+              .isEqualTo(3 * value(leader, RAFT, "log-end-offset"));
+          assertThat(sum(RAFT, "append-records-rate")).isPositive();
+          assertThat(sum(RAFT, "fetch-records-rate")).isPositive();
+          assertThat(sum("kafka.server:type=raft-channel-metrics", "response-total")).isPositive();
+        });
+  }
+
+  @Test
+  void groupsAndClientLibraries_areCounted() throws Exception {
+    String groups = "kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups";
+    create(new NewTopic("read", 1, (short) 3));
+
+    admin
+        .alterConsumerGroupOffsets(
+            "readers", Map.of(new TopicPartition("read", 0), new OffsetAndMetadata(0)))
+        .all()
+        .get();
+
+    var ofJava = new ObjectName("kafka.server:clientSoftwareName=apache-kafka-java,*");
+    assertThat(nodes.values()).anyMatch(one -> !one.kafkaMBeans().names(ofJava).isEmpty());
+    eventually(
+        () ->
+            assertThat(List.of(sum(groups), sum(groups + "Empty"), sum(groups + "Stable")))
+                .containsExactly(1.0, 1.0, 0.0));
   }
 
   @Test
@@ -175,13 +268,18 @@ class KafkaMBeansTest {
   }
 
   private CompletableFuture<Node> start(Properties config) {
+    return start(config, NodeProgress.SILENT, context -> nodes.put(context.nodeId(), context));
+  }
+
+  private static CompletableFuture<Node> start(
+      Properties config, NodeProgress progress, Consumer<NodeContext> created) {
     NodeExtension keepContext =
         context -> {
-          nodes.put(context.nodeId(), context);
+          created.accept(context);
           return new NodeService() {};
         };
     var environment = new NodeEnvironment(Map.of(), (what, cause) -> {}, List.of(keepContext));
-    return Node.start(NodeConfig.from(config), NodeProgress.SILENT, environment);
+    return Node.start(NodeConfig.from(config), progress, environment);
   }
 
   private Map<String, Object> client() {
@@ -204,10 +302,15 @@ class KafkaMBeansTest {
 
   /** 0 if the node has no such MBean. */
   private double value(int id, String name, String attribute) {
-    KafkaMBeans beans = nodes.get(id).kafkaMBeans();
+    return attribute(nodes.get(id).kafkaMBeans(), name, attribute) instanceof Number number
+        ? number.doubleValue()
+        : 0;
+  }
+
+  private static Object attribute(KafkaMBeans beans, String name, String attribute) {
     try {
       var bean = beans.read(new ObjectName(name));
-      return bean == null ? 0 : ((Number) bean.getAttribute(attribute)).doubleValue();
+      return bean == null ? null : bean.getAttribute(attribute);
     } catch (JMException e) {
       throw new AssertionError(e);
     }

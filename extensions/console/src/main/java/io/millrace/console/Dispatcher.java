@@ -15,6 +15,7 @@ import io.millrace.console.http.Response;
 import io.millrace.console.http.Route;
 import io.millrace.console.http.Route.Kind;
 import io.millrace.console.http.Router;
+import io.millrace.console.monitor.Scrapes;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.server.NodeContext;
 import io.millrace.server.config.HttpConfig;
@@ -40,6 +41,7 @@ final class Dispatcher {
   private static final int MAX_WAITING = 64;
   private static final long TIMEOUT_SECONDS = 30;
 
+  private final NodeContext context;
   private final Router router;
   private final ListenerRules listener;
   private final SiteRules sites;
@@ -62,6 +64,7 @@ final class Dispatcher {
       Authentication authentication,
       ClusterAccess cluster,
       UserClients clients) {
+    this.context = context;
     this.router = router;
     this.listener = listener;
     this.sites = sites;
@@ -111,6 +114,9 @@ final class Dispatcher {
       return on(route.kind(), request, () -> call(route, request))
           .thenCompose(result -> result)
           .thenApply(Dispatcher::response);
+    }
+    if (route.kind() == Kind.SCRAPE && context.running().isEmpty()) {
+      return on(Kind.SCRAPE, request, () -> Scrapes.whileNotRunning(context));
     }
     cluster.checkOnController(route.kind(), request.remote());
     return authentication

@@ -37,10 +37,17 @@ class ProbesIT {
       expect(first, "live", 200, "ok");
       expect(first, "ready", 503, "starting");
       assertThat(first.get("/api/v1/session").status()).isEqualTo(503);
+      assertThat(first.get("/metrics").body().lines().filter(line -> !line.startsWith("#")))
+          .containsExactlyInAnyOrder(
+              "millrace_node_running 0.0",
+              "millrace_quorum_has_leader 0.0",
+              "millrace_quorum_is_leader 0.0",
+              "millrace_series_dropped 0.0");
 
       nodes.start(2);
       nodes.start(3);
       IntStream.rangeClosed(1, 3).forEach(id -> expect(nodes.http(id), "ready", 200, "ok"));
+      assertThat(first.get("/metrics").body()).contains("millrace_node_running 1.0");
       admin.createTopic(NewTopic.of("orders", 3, 3)).join();
       expect(first, "cluster", 200, "ok");
       expect(first, "safe-to-stop", 200, "ok");

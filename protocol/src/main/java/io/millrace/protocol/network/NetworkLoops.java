@@ -1,5 +1,6 @@
 package io.millrace.protocol.network;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
@@ -117,6 +118,16 @@ public final class NetworkLoops implements AutoCloseable {
 
   public List<EventLoop> all() {
     return List.copyOf(loops.values());
+  }
+
+  /** The share of the threads that {@linkplain BorrowingIoLoop#isWorking work} at this moment. */
+  @Internal
+  public double workingShare() {
+    double working = 0;
+    for (EventExecutor thread : loops.keySet()) {
+      working += ((BorrowingIoLoop) thread).isWorking() ? 1 : 0;
+    }
+    return working / loops.size();
   }
 
   public EventLoopGroup group() {

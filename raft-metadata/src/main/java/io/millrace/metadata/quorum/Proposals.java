@@ -1,6 +1,7 @@
 package io.millrace.metadata.quorum;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.kv.KvFormat;
 import io.millrace.metadata.kv.NotLeaderException;
@@ -41,13 +42,20 @@ final class Proposals implements AutoCloseable {
   private final RaftServer server;
   private final RaftGroupId group;
   private final IntSupplier leaderId;
+  private final RaftMetrics.Counters counters;
   private final ClientId clientId = ClientId.randomId();
   private final Set<Long> entered = ConcurrentHashMap.newKeySet();
   private final ThreadPoolExecutor submitter;
   // Submitting thread only.
   private long nextCallId;
 
-  Proposals(RaftServer server, RaftGroupId group, int nodeId, IntSupplier leaderId) {
+  Proposals(
+      RaftServer server,
+      RaftGroupId group,
+      int nodeId,
+      IntSupplier leaderId,
+      RaftMetrics.Counters counters) {
+    this.counters = counters;
     this.server = server;
     this.group = group;
     this.leaderId = leaderId;
@@ -95,6 +103,7 @@ final class Proposals implements AutoCloseable {
 
   private final class Proposal implements Runnable {
     private final KvCommand command;
+    private final long proposedNanos = Clock.system().monotonicNanos();
     private final CompletableFuture<KvResult> answer = new CompletableFuture<>();
 
     Proposal(KvCommand command) {
@@ -135,6 +144,8 @@ final class Proposals implements AutoCloseable {
       Throwable cause = failure != null ? failure : reply != null ? reply.getException() : null;
       if (reply != null && reply.isSuccess()) {
         mayBeApplied = true;
+        counters.commits.increment();
+        counters.commitNanos.add(Clock.system().monotonicNanos() - proposedNanos);
         try {
           KvResult result = KvResult.parseFrom(reply.getMessage().getContent().toByteArray());
           if (result.getStatus() != KvResult.Status.STATUS_UNSPECIFIED) {

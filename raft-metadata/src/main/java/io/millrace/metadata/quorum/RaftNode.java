@@ -86,7 +86,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     this.transport = transport;
     this.machine = machine;
     this.newVoter = newVoter;
-    this.receiver = new RaftReceiver(nodeId, server, machine, newVoter);
+    this.receiver =
+        new RaftReceiver(nodeId, server, machine, newVoter, transport.counters().receivedEntries);
     this.moved = moved;
   }
 
@@ -273,6 +274,37 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
             .mapToInt(VoterIdentity::getNodeId)
             .filter(id -> id != goneLeader && id < nodeId)
             .count();
+  }
+
+  RaftMetrics.Counters counters() {
+    return transport.counters();
+  }
+
+  RaftMetrics metrics() {
+    RaftServer.Division division = division();
+    if (division == null) {
+      return RaftMetrics.unattached();
+    }
+    int leader = leaderId();
+    long committed = division.getRaftLog().getLastCommittedIndex();
+    return new RaftMetrics(
+        stateOf(division, leader),
+        leader,
+        division.getRaftStorage().getMetadataFile() instanceof VoteFile vote ? vote.votedFor() : -1,
+        division.getInfo().getCurrentTerm(),
+        committed < 0 ? -1 : committed + 1,
+        division.getRaftLog().getFlushIndex() + 1,
+        counters());
+  }
+
+  private String stateOf(RaftServer.Division division, int leader) {
+    if (isSilent()) {
+      return "resigned";
+    }
+    if (leader != QuorumStatus.NO_LEADER) {
+      return leader == nodeId ? "leader" : "follower";
+    }
+    return division.getInfo().isCandidate() ? "candidate" : "unattached";
   }
 
   QuorumStatus status(boolean leaderReady, long revision) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -41,8 +42,15 @@ final class RaftReceiver {
   private final FollowerAppends appends;
   private final Executor log;
   private final Executor heartbeats;
+  private final LongAdder receivedEntries;
 
-  RaftReceiver(int nodeId, RaftServer server, MetadataStateMachine machine, NewVoter newVoter) {
+  RaftReceiver(
+      int nodeId,
+      RaftServer server,
+      MetadataStateMachine machine,
+      NewVoter newVoter,
+      LongAdder receivedEntries) {
+    this.receivedEntries = receivedEntries;
     this.server = server;
     this.machine = machine;
     this.newVoter = newVoter;
@@ -109,6 +117,9 @@ final class RaftReceiver {
           && division.getInfo().getCurrentTerm() != request.getLeaderTerm()) {
         throw new IOException("term " + request.getLeaderTerm() + " has ended");
       }
+    }
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      receivedEntries.add(request.getEntriesCount());
     }
     return reply;
   }

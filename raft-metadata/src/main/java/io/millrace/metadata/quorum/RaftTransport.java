@@ -69,6 +69,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
+  private final RaftMetrics.Counters counters = new RaftMetrics.Counters();
   private volatile boolean silent;
 
   /**
@@ -84,6 +85,10 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   void install(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, getRpcType());
     parameters.put(PARAMETER, this, RaftTransport.class);
+  }
+
+  RaftMetrics.Counters counters() {
+    return counters;
   }
 
   /** While this is set, all requests fail without being sent. */
@@ -206,12 +211,17 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
             .setKind(kind)
             .setRequest(UnsafeByteOperations.unsafeWrap(request.toByteArray()))
             .build();
+    counters.requests.increment();
+    counters.requestBytes.add(call.getRequest().size());
     return choice
         .apply(links)
         .call(call, RaftReceiver.writesTheLog(kind) ? LOG_TIMEOUT : TIMEOUT)
         .whenComplete(
             (answered, failure) -> {
-              if (failure != null && failure.getCause() instanceof TimeoutException) {
+              if (failure == null) {
+                counters.responses.increment();
+                counters.responseBytes.add(answered.size());
+              } else if (failure.getCause() instanceof TimeoutException) {
                 links.disconnect();
               }
             })

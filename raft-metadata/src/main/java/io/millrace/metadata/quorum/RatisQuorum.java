@@ -1,6 +1,7 @@
 package io.millrace.metadata.quorum;
 
 import com.google.protobuf.ByteString;
+import io.millrace.api.Internal;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
@@ -254,7 +255,12 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
             this::reportSnapshot,
             new RaftEvents());
     Proposals submitting =
-        new Proposals(running.server(), RaftNode.GROUP, config.nodeId(), running::leaderId);
+        new Proposals(
+            running.server(),
+            RaftNode.GROUP,
+            config.nodeId(),
+            running::leaderId,
+            running.counters());
     proposals = submitting;
     node = running;
     leaderWatch.start(running);
@@ -419,6 +425,12 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         ? CompletableFuture.failedFuture(
             new IOException("node " + config.nodeId() + " has no quorum yet"))
         : running.receiver().receive(call);
+  }
+
+  @Internal
+  public RaftMetrics metrics() {
+    RaftNode running = node;
+    return running == null ? RaftMetrics.unattached() : running.metrics();
   }
 
   /** Whether the last attempt to write a snapshot has failed. */

@@ -18,7 +18,7 @@ final class VoteFile implements RaftStorageMetadataFile {
 
   private final Path file;
   private final Consumer<IOException> onFailure;
-  private RaftStorageMetadata stored;
+  private volatile RaftStorageMetadata stored;
 
   private VoteFile(Path file, RaftStorageMetadata stored, Consumer<IOException> onFailure) {
     this.file = file;
@@ -37,6 +37,12 @@ final class VoteFile implements RaftStorageMetadataFile {
     var own = new VoteFile(file, storage.getMetadataFile().getMetadata(), onFailure);
     Object holder = RatisFields.read(storage, "metaFile");
     ((AtomicReference<Object>) RatisFields.read(holder, "ref")).set(own);
+  }
+
+  /** The node that has this voter's vote, or -1. Does not wait for a write in progress. */
+  int votedFor() {
+    var peer = stored.getVotedFor();
+    return peer == null || peer.toString().isEmpty() ? -1 : RaftNode.nodeOf(peer);
   }
 
   @Override

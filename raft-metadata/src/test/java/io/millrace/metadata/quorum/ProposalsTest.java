@@ -46,7 +46,7 @@ class ProposalsTest {
               });
 
   private final Proposals proposals =
-      new Proposals(blockedServer, RaftGroupId.randomId(), 1, () -> -1);
+      new Proposals(blockedServer, RaftGroupId.randomId(), 1, () -> -1, new RaftMetrics.Counters());
 
   @Test
   void close_refusesEveryProposalThatWasNotSubmitted() throws Exception {

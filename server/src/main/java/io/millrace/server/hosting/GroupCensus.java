@@ -39,6 +39,12 @@ public final class GroupCensus {
           "Stable",
           "Dead");
 
+  private static final List<String> CLASSIC_STATES =
+      List.of("Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead");
+
+  /** The type of group that Kafka's MBeans count, and the prefix of these counts in the census. */
+  private static final String CLASSIC = "classic";
+
   private final GroupCoordinator groups;
   private final Clock clock;
   private Map<String, Long> byState = Map.of();
@@ -55,9 +61,11 @@ public final class GroupCensus {
     GroupCensus census = new GroupCensus(groups, clock);
     for (String state : STATES) {
       metrics.add(
-          Metric.GROUPS.with(state),
-          "groups-" + state.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT),
-          () -> census.count(state));
+          Metric.GROUPS.with(state), "groups-" + hyphenated(state), () -> census.count(state));
+    }
+    metrics.gauge("classic-groups", () -> census.count(CLASSIC));
+    for (String state : CLASSIC_STATES) {
+      metrics.gauge("classic-groups-" + hyphenated(state), () -> census.count(CLASSIC + state));
     }
     metrics.add(
         Metric.COORDINATOR_SHARDS.with("group", "active"),
@@ -87,6 +95,10 @@ public final class GroupCensus {
         () -> groups.stats().longestLoadMillis());
   }
 
+  private static String hyphenated(String state) {
+    return state.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+  }
+
   private synchronized long count(String state) {
     long now = clock.monotonicNanos();
     if (!taken || now - takenNanos >= FRESH_NANOS) {
@@ -106,6 +118,10 @@ public final class GroupCensus {
               .get(WAIT_MILLIS, TimeUnit.MILLISECONDS)
               .groups()) {
         counts.merge(group.groupState(), 1L, Long::sum);
+        if (group.groupType().equals(CLASSIC)) {
+          counts.merge(CLASSIC, 1L, Long::sum);
+          counts.merge(CLASSIC + group.groupState(), 1L, Long::sum);
+        }
       }
       return counts;
     } catch (InterruptedException e) {

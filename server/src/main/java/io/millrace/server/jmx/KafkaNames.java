@@ -1,18 +1,14 @@
 package io.millrace.server.jmx;
 
 import io.millrace.api.Internal;
-import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.replication.ReplicatedPartition;
 import io.millrace.server.jmx.NodeView.Broker;
-import io.millrace.server.metrics.ApiMetrics;
-import io.millrace.server.metrics.Durations;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.Traffic;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +34,17 @@ public final class KafkaNames {
   /** The attributes of an MBean. */
   public enum Kind {
     GAUGE("Value"),
-    /** Nanoseconds, shown as a share of the last minute. */
-    RATIO("Value"),
     METER("Count MeanRate OneMinuteRate FiveMinuteRate FifteenMinuteRate"),
-    /** Nanoseconds, whose rates are shown as shares of the time. */
-    IDLE_METER(METER.attributes),
-    HISTOGRAM(
-        "Count Mean 50thPercentile 75thPercentile 95thPercentile 98thPercentile 99thPercentile"
-            + " 999thPercentile");
+    HISTOGRAM("Count " + DISTRIBUTION),
+    TIMER(METER.attributes + " " + DISTRIBUTION),
+    CONNECTIONS(
+        "connection-count connection-creation-total connection-creation-rate"
+            + " connection-close-total connection-close-rate"),
+    LIBRARY("connections"),
+    RAFT(
+        "current-state current-leader current-vote current-epoch high-watermark log-end-offset"
+            + " append-records-rate fetch-records-rate commit-latency-avg"),
+    RAFT_CHANNEL("request-total outgoing-byte-total response-total incoming-byte-total");
 
     private final String attributes;
 
@@ -58,20 +57,30 @@ public final class KafkaNames {
     }
   }
 
-  /** Reads the numbers of an MBean. */
-  public interface Source {
+  /** Reads an MBean. */
+  interface Source {
     /** Null if the node has no MBean of this name. */
-    double @Nullable [] read(NodeView node, ObjectName name);
+    @Nullable Attributes read(NodeView node, ObjectName name);
   }
 
-  /**
-   * @param name has {@code *} for a topic and a partition
-   */
-  public record Row(ObjectName name, Kind kind, String help, Source source) {
+  /** Lists the MBeans that a row may have, each with a value for every {@code *} in the name. */
+  interface Instances {
+    Stream<List<?>> of(NodeView node);
+  }
+
+  /** An MBean, or a family of MBeans whose name has wildcards. */
+  public record Row(ObjectName name, Kind kind, String help, Instances instances, Source source) {
     boolean appliesTo(NodeView node) {
-      return name.getDomain().equals("kafka.controller")
-          ? node.isController()
-          : node.broker() != null;
+      return switch (name.getKeyProperty("type")) {
+        case "KafkaController", "ControllerStats", "raft-metrics", "raft-channel-metrics" ->
+            node.isController();
+        case "KafkaServer" -> true;
+        default -> node.broker() != null;
+      };
+    }
+
+    @Nullable Attributes read(NodeView node, ObjectName asked) {
+      return appliesTo(node) ? source.read(node, asked) : null;
     }
 
     /** Spares a query for other MBeans the names of all partitions. */
@@ -86,21 +95,34 @@ public final class KafkaNames {
     }
 
     Stream<ObjectName> candidates(NodeView node) {
-      String text = name.toString();
-      if (text.endsWith(OF_PARTITION)) {
-        String start = text.replace(OF_PARTITION, ",topic=");
-        return broker(node).replicas().partitions().stream()
-            .map(one -> parse(start + one.id().topic() + ",partition=" + one.id().partition()));
-      }
-      return text.endsWith(OF_TOPIC)
-          ? topics(node).map(topic -> parse(text.replace("*", topic.name())))
-          : Stream.of(name);
+      String[] parts = name.toString().split("\\*", -1);
+      return instances
+          .of(node)
+          .flatMap(
+              values -> {
+                var text = new StringBuilder(parts[0]);
+                for (int i = 0; i < values.size(); i++) {
+                  text.append(values.get(i)).append(parts[i + 1]);
+                }
+                try {
+                  return Stream.of(new ObjectName(text.toString()));
+                } catch (MalformedObjectNameException oddListenerName) {
+                  return Stream.empty();
+                }
+              });
     }
   }
 
   /** MBeans of Kafka that tools ask for, and that a node does not have. */
   public record Omission(String names, String reason) {}
 
+  private static final String DISTRIBUTION =
+      "Mean 50thPercentile 75thPercentile 95thPercentile 98thPercentile 99thPercentile"
+          + " 999thPercentile";
+
+  private static final String SERVER = "kafka.server:type=KafkaServer,name=";
+  private static final String SOCKETS = "kafka.server:type=socket-server-metrics,";
+  private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
   private static final String OF_TOPIC = ",topic=*";
   private static final String OF_PARTITION = ",topic=*,partition=*";
   private static final String REPLICAS = "kafka.server:type=ReplicaManager,name=";
@@ -114,25 +136,23 @@ public final class KafkaNames {
           new Omission(
               "`RequestMetrics` for the phases of a request, such as `ResponseSendTimeMs`, and `TemporaryMemoryBytes`",
               "A request is timed only as a whole, and its memory is counted by budget."),
-          new Omission(
-              "`RequestMetrics` with `version`, or for other requests",
-              "Versions are not counted. `millrace_requests_total` has all APIs."),
+          new Omission("`RequestMetrics` with `version`", "Versions are not counted."),
           new Omission("The attributes `Min`, `Max` and `StdDev`", "Times are kept in buckets."),
           new Omission(
               "`ResponseQueueSize`, and `PurgatorySize` of other operations",
               "A node has no such queues."),
           new Omission(
-              "`DelayedFetchMetrics`, `FetchSessionCache`, `ReplicationBytesInPerSec`, `ReplicationBytesOutPerSec`",
+              "`DelayedFetchMetrics`, `MinFetchRate`, `AcceptorBlockedPercent`, message conversions, `ReplicationBytesInPerSec`, `ReplicationBytesOutPerSec`",
               "These are not counted."),
           new Omission(
-              "`socket-server-metrics`",
-              "Connections are not counted by listener and thread. Use `millrace_connections`."),
+              "`raft-metrics` on a node that is only a broker",
+              "Such a node has no Raft log. Use `millrace_metadata_revision`."),
           new Omission(
-              "`raft-metrics`, `raft-channel-metrics`",
-              "They describe Kafka's own implementation of Raft. Use `millrace_quorum_*`."),
+              "Requests and connections of the controller listener",
+              "Only the listeners for clients are counted."),
           new Omission(
-              "`linux-disk-read-bytes`, `linux-disk-write-bytes`",
-              "The monitoring of the host has these."),
+              "`BrokerTopicMetrics` for the writes of coordinators, as to `__consumer_offsets`",
+              "Only produce requests are counted. Use `millrace_group_log_records_total`."),
           new Omission("`app-info`", "Tools would take its version for a release of Kafka."),
           new Omission(
               "`kafka.server:type=Request`, `Produce` and `Fetch`",
@@ -161,12 +181,35 @@ public final class KafkaNames {
   }
 
   private List<Row> table() {
+    addServer();
     addTraffic();
     addReplication();
     addController();
+    addRaft();
     addRequests();
+    addConnections();
+    addGroups();
     addLogs();
     return List.copyOf(rows);
+  }
+
+  private void addServer() {
+    add(
+        SERVER + "BrokerState",
+        Kind.GAUGE,
+        "1 until the broker reaches its quorum, 2 for the rest of its start, 3 while it runs, 6 while it hands over its partitions, and 7 while it closes its logs.",
+        (node, name) ->
+            node.brokerState() == null ? null : Attributes.gauge(node.brokerState().number));
+    optional(
+        SERVER + "linux-disk-read-bytes",
+        Kind.GAUGE,
+        "Bytes that the process has read from disks, without the page cache. Only on Linux.",
+        node -> ProcessIo.value("read_bytes"));
+    optional(
+        SERVER + "linux-disk-write-bytes",
+        Kind.GAUGE,
+        "Bytes that the process has written to disks. Only on Linux.",
+        node -> ProcessIo.value("write_bytes"));
   }
 
   private void addTraffic() {
@@ -213,7 +256,7 @@ public final class KafkaNames {
     gauge(
         CONTROLLER + "ActiveControllerCount",
         "1 if this node is the active controller.",
-        node -> node.metadata().isActiveController() ? 1 : 0);
+        node -> node.isActiveController() ? 1 : 0);
     partitions("OfflinePartitionsCount", "Partitions without a leader.", one -> !one.hasLeader());
     partitions("GlobalPartitionCount", "Partitions of all topics.", one -> true);
     partitions(
@@ -234,18 +277,40 @@ public final class KafkaNames {
         Metric.UNCLEAN_ELECTIONS);
   }
 
+  private void addRaft() {
+    add(
+        "kafka.server:type=raft-metrics",
+        Kind.RAFT,
+        "This voter's part in the quorum. Offsets and records are entries of the Raft log, and one entry holds a whole change of the metadata.",
+        (node, name) -> Attributes.raft(node.raft()));
+    add(
+        "kafka.server:type=raft-channel-metrics",
+        Kind.RAFT_CHANNEL,
+        "This voter's requests to other voters, and their responses. The leader sends most of them, whereas Kafka's followers fetch.",
+        (node, name) -> Attributes.raftChannel(node.raft().counters()));
+  }
+
   private void addRequests() {
-    for (ApiKey api :
-        List.of(
-            ApiKey.PRODUCE,
-            ApiKey.FETCH,
-            ApiKey.METADATA,
-            ApiKey.LIST_OFFSETS,
-            ApiKey.OFFSET_COMMIT)) {
-      request(api.apiName(), api, one -> List.of(one.ofClients(), one.ofFollowers()));
-    }
-    request("FetchConsumer", ApiKey.FETCH, one -> List.of(one.ofClients()));
-    request("FetchFollower", ApiKey.FETCH, one -> List.of(one.ofFollowers()));
+    add(
+        REQUESTS + "TotalTimeMs,request=*",
+        Kind.HISTOGRAM,
+        "Time from a request to its response, for each API in use, `FetchConsumer` and `FetchFollower`.",
+        node -> NetworkSources.requests(),
+        NetworkSources::requestTimes);
+    add(
+        REQUESTS + "RequestsPerSec,request=*",
+        Kind.METER,
+        "Answered requests of all versions.",
+        node -> NetworkSources.requests(),
+        NetworkSources::requestRate);
+    add(
+        REQUESTS + "ErrorsPerSec,request=*,error=*",
+        Kind.METER,
+        "Responses by their first error. Kafka also counts the further errors of a response, and `NONE`.",
+        NetworkSources::errors,
+        NetworkSources::errorRate);
+    metric(SESSIONS + "NumIncrementalFetchSessions", Metric.FETCH_SESSIONS);
+    metric(SESSIONS + "IncrementalFetchSessionEvictionsPerSec", Metric.FETCH_SESSION_EVICTIONS);
     for (ApiKey api : List.of(ApiKey.PRODUCE, ApiKey.FETCH)) {
       gauge(
           "kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize,delayedOperation="
@@ -256,41 +321,75 @@ public final class KafkaNames {
     gauge(
         "kafka.network:type=RequestChannel,name=RequestQueueSize",
         "Tasks that wait for the threads that append to logs.",
-        node -> broker(node).queuedAppendTasks().getAsLong());
-    idle(
+        node -> broker(node).threads().queuedAppendTasks());
+    add(
         "kafka.network:type=SocketServer,name=NetworkProcessorAvgIdlePercent",
-        Kind.RATIO,
-        "The share of the last minute in which the network threads neither used a CPU nor were stuck, from 0 to 1.",
-        Broker::network);
-    idle(
+        Kind.GAUGE,
+        "The share of the last minute in which the network threads had no work, from 0 to 1.",
+        (node, name) -> Attributes.timeShare(broker(node).threads()::networkIdleNanos));
+    add(
         "kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent",
-        Kind.IDLE_METER,
-        "The share of time in which the threads that append to logs neither use a CPU nor are stuck, from 0 to 1. Short waits for the disk count as idle. The count is in nanoseconds.",
-        Broker::append);
+        Kind.METER,
+        "The idle share of the network threads or of the threads that append to logs, whichever is lower. Short waits for the disk count as idle. The count is in nanoseconds.",
+        (node, name) -> Attributes.timeMeter(broker(node).threads()::handlerIdleNanos));
+  }
+
+  private void addConnections() {
+    add(
+        SOCKETS + "listener=*,networkProcessor=*",
+        Kind.CONNECTIONS,
+        "Connections of a listener on one network thread.",
+        NetworkSources::processors,
+        NetworkSources::connections);
+    add(
+        SOCKETS + "clientSoftwareName=*,clientSoftwareVersion=*,listener=*,networkProcessor=*",
+        Kind.LIBRARY,
+        "Open connections by client library. Beyond 1,000 such MBeans, new libraries count as `unknown`.",
+        NetworkSources::libraries,
+        NetworkSources::connectionsOfLibrary);
+  }
+
+  private void addGroups() {
+    groups("", "classic-groups");
+    groups("Empty", "classic-groups-empty");
+    groups("PreparingRebalance", "classic-groups-preparing-rebalance");
+    groups("CompletingRebalance", "classic-groups-completing-rebalance");
+    groups("Stable", "classic-groups-stable");
+    groups("Dead", "classic-groups-dead");
   }
 
   private void addLogs() {
     add(
         "kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs",
-        Kind.HISTOGRAM,
+        Kind.TIMER,
         Metric.DISK_FLUSH_DURATION_SECONDS.help(),
-        (node, name) -> merge(node.metrics().histograms(Metric.DISK_FLUSH_DURATION_SECONDS)));
+        (node, name) ->
+            Attributes.durations(
+                Kind.TIMER, node.metrics().histograms(Metric.DISK_FLUSH_DURATION_SECONDS)));
     series(
         "kafka.log:type=LogManager,name=OfflineLogDirectoryCount",
         "Log directories that have failed.",
         Metric.LOG_DIRECTORIES.with("offline"));
-    log("Size", "Bytes of the log on this broker.", PartitionLog::sizeInBytes);
-    log("LogEndOffset", "The offset of the next record.", PartitionLog::logEndOffset);
+    log("Size", "Bytes of the log on this broker.", one -> one.log().sizeInBytes());
+    log(
+        "LogStartOffset",
+        "The offset of the first record, which may be in tiered storage.",
+        one -> one.records().startOffset());
+    log("LogEndOffset", "The offset of the next record.", one -> one.log().logEndOffset());
   }
 
   // ---- the kinds of rows
 
   private void add(String name, Kind kind, String help, Source source) {
-    rows.add(new Row(parse(name), kind, help, source));
+    add(name, kind, help, node -> Stream.of(List.of()), source);
+  }
+
+  private void add(String name, Kind kind, String help, Instances instances, Source source) {
+    rows.add(new Row(parse(name), kind, help, instances, source));
   }
 
   private void gauge(String name, String help, ToLongFunction<NodeView> value) {
-    add(name, Kind.GAUGE, help, (node, asked) -> number(value.applyAsLong(node)));
+    add(name, Kind.GAUGE, help, (node, asked) -> Attributes.gauge(value.applyAsLong(node)));
   }
 
   private void metric(String name, Metric metric) {
@@ -299,14 +398,32 @@ public final class KafkaNames {
 
   private void series(String name, String help, Metric.Series series) {
     Kind kind = series.metric().type() == Metric.Type.COUNTER ? Kind.METER : Kind.GAUGE;
+    optional(name, kind, help, node -> node.metrics().value(series));
+  }
+
+  private void optional(
+      String name, Kind kind, String help, Function<NodeView, OptionalLong> source) {
     add(
         name,
         kind,
         help,
         (node, asked) -> {
-          OptionalLong value = node.metrics().value(series);
-          return value.isPresent() ? number(value.getAsLong()) : null;
+          OptionalLong value = source.apply(node);
+          if (value.isEmpty()) {
+            return null;
+          }
+          return kind == Kind.METER
+              ? Attributes.meter(value.getAsLong())
+              : Attributes.gauge(value.getAsLong());
         });
+  }
+
+  private void groups(String state, String gauge) {
+    optional(
+        "kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups" + state,
+        Kind.GAUGE,
+        "Classic groups " + (state.isEmpty() ? "that this broker coordinates." : "in this state."),
+        node -> node.metrics().gaugeValue(gauge));
   }
 
   private void traffic(String name, String help, Function<Traffic, LongAdder> counter) {
@@ -315,15 +432,16 @@ public final class KafkaNames {
         total,
         Kind.METER,
         help,
-        (node, x) -> number(counter.apply(node.metrics().traffic()).sum()));
+        (node, x) -> Attributes.meter(counter.apply(node.metrics().traffic()).sum()));
     add(
         total + OF_TOPIC,
         Kind.METER,
         "The same for a topic, from its first use on this broker.",
+        node -> topics(node).map(topic -> List.of(topic.name())),
         (node, asked) -> {
           TopicImage topic = node.image().topics().topic(asked.getKeyProperty("topic"));
           Traffic traffic = topic == null ? null : node.metrics().trafficByTopic().get(topic.id());
-          return traffic == null ? null : number(counter.apply(traffic).sum());
+          return traffic == null ? null : Attributes.meter(counter.apply(traffic).sum());
         });
   }
 
@@ -334,41 +452,15 @@ public final class KafkaNames {
         node -> topics(node).flatMap(one -> one.partitions().stream()).filter(condition).count());
   }
 
-  private void request(String request, ApiKey api, Function<ApiMetrics, List<Durations>> times) {
-    Source histogram = (node, name) -> merge(times.apply(node.metrics().api(api)));
-    add(
-        REQUESTS + "TotalTimeMs,request=" + request,
-        Kind.HISTOGRAM,
-        "Time from a request to its response.",
-        histogram);
-    add(
-        REQUESTS + "RequestsPerSec,request=" + request,
-        Kind.METER,
-        "Answered requests of all versions.",
-        (node, name) ->
-            number(
-                times.apply(node.metrics().api(api)).stream().mapToLong(Durations::count).sum()));
-  }
-
-  private void idle(String name, Kind kind, String help, Function<Broker, IdleTime> pool) {
-    add(
-        name,
-        kind,
-        help,
-        (node, asked) -> {
-          double nanos = pool.apply(broker(node)).nanos();
-          return nanos < 0 ? null : new double[] {nanos};
-        });
-  }
-
-  private void log(String name, String help, ToLongFunction<PartitionLog> value) {
+  private void log(String name, String help, ToLongFunction<ReplicatedPartition> value) {
     add(
         "kafka.log:type=Log,name=" + name + OF_PARTITION,
         Kind.GAUGE,
         help,
+        KafkaNames::replicas,
         (node, asked) -> {
           ReplicatedPartition replica = replica(node, asked);
-          return replica == null ? null : number(value.applyAsLong(replica.log()));
+          return replica == null ? null : Attributes.gauge(value.applyAsLong(replica));
         });
   }
 
@@ -384,6 +476,7 @@ public final class KafkaNames {
         "kafka.cluster:type=Partition,name=" + name + OF_PARTITION,
         Kind.GAUGE,
         help + " 0 on a follower.",
+        KafkaNames::replicas,
         (node, asked) -> {
           ReplicatedPartition replica = replica(node, asked);
           if (replica == null) {
@@ -392,11 +485,16 @@ public final class KafkaNames {
           var id = replica.id();
           PartitionImage state = node.image().topics().partition(id.topicId(), id.partition());
           if (state == null || state.leader() != node.id()) {
-            return number(0);
+            return Attributes.gauge(0);
           }
           int minIsr = broker(node).settings().minInSyncReplicas(id.topic(), state);
-          return number(value.applyAsInt(new Led(state, minIsr)));
+          return Attributes.gauge(value.applyAsInt(new Led(state, minIsr)));
         });
+  }
+
+  private static Stream<List<?>> replicas(NodeView node) {
+    return broker(node).replicas().partitions().stream()
+        .map(one -> List.of(one.id().topic(), one.id().partition()));
   }
 
   private static @Nullable ReplicatedPartition replica(NodeView node, ObjectName name) {
@@ -420,19 +518,6 @@ public final class KafkaNames {
 
   private static Broker broker(NodeView node) {
     return Objects.requireNonNull(node.broker());
-  }
-
-  private static double[] number(long value) {
-    return new double[] {(double) value};
-  }
-
-  /** The counts of the buckets, and then the sum. */
-  private static double[] merge(List<Durations> histograms) {
-    Durations all = Durations.sum(histograms);
-    long[] counts = all.counts();
-    double[] totals = new double[counts.length + 1];
-    Arrays.setAll(totals, i -> i < counts.length ? (double) counts[i] : all.sumSeconds());
-    return totals;
   }
 
   private static ObjectName parse(String name) {

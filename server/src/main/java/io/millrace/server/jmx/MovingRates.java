@@ -1,5 +1,7 @@
 package io.millrace.server.jmx;
 
+import java.util.Arrays;
+
 /**
  * Exponential moving averages of how fast some totals grow. They advance when they are read, so
  * they need no timer. The first reading is the mean since the start. Thread-safe.
@@ -8,7 +10,8 @@ final class MovingRates {
   private static final double[] MINUTES = {1, 5, 15};
 
   /** Per second, for each total. */
-  record Rates(double[] oneMinute, double[] fiveMinutes, double[] fifteenMinutes) {}
+  record Rates(
+      double[] sinceStart, double[] oneMinute, double[] fiveMinutes, double[] fifteenMinutes) {}
 
   private final double[][] rates;
   private double[] before;
@@ -36,6 +39,8 @@ final class MovingRates {
       before = totals;
       beforeSeconds = seconds;
     }
-    return new Rates(rates[0].clone(), rates[1].clone(), rates[2].clone());
+    double[] means =
+        Arrays.stream(totals).map(total -> seconds > 0 ? total / seconds : 0).toArray();
+    return new Rates(means, rates[0].clone(), rates[1].clone(), rates[2].clone());
   }
 }

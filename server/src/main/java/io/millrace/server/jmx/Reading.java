@@ -10,10 +10,10 @@ import javax.management.MBeanInfo;
 import javax.management.ReflectionException;
 
 /** A read-only MBean with the values of one moment. */
-record Reading(String description, Map<String, Number> values) implements DynamicMBean {
+record Reading(String description, Map<String, Object> values) implements DynamicMBean {
   @Override
   public Object getAttribute(String name) throws AttributeNotFoundException {
-    Number value = values.get(name);
+    Object value = values.get(name);
     if (value == null) {
       throw new AttributeNotFoundException(name + " is not one of " + values.keySet());
     }
@@ -56,8 +56,9 @@ record Reading(String description, Map<String, Number> values) implements Dynami
     return new MBeanInfo(Reading.class.getName(), description, attributes, null, null, null);
   }
 
-  private MBeanAttributeInfo describe(String name, Number value) {
-    String type = value instanceof Long ? "long" : "double";
+  private MBeanAttributeInfo describe(String name, Object value) {
+    String type =
+        value instanceof Long ? "long" : value instanceof Double ? "double" : "java.lang.String";
     return new MBeanAttributeInfo(name, type, description, true, false, false);
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.RequestMessage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,6 +94,12 @@ public final class ApiMetrics {
 
   public void failed(ErrorCode error) {
     errors.computeIfAbsent(error, first -> new LongAdder()).increment();
+  }
+
+  /** The responses by their first error. */
+  @Internal
+  public Map<ErrorCode, LongAdder> errors() {
+    return Collections.unmodifiableMap(errors);
   }
 
   public long failures() {

@@ -5,10 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.DoubleAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A histogram with fixed buckets, so that those of several nodes can be added. Any thread;
- * recording allocates nothing.
+ * A histogram with fixed buckets, so that those of several nodes can be added. Each bucket is
+ * divided into equal steps, from which a node computes its own percentiles. Any thread; only the
+ * first recording allocates.
  */
 public final class Durations {
   private static final double[] BOUNDS = {
@@ -31,7 +33,13 @@ public final class Durations {
     Double.POSITIVE_INFINITY
   };
 
-  private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length);
+  private static final int STEPS_PER_BUCKET = 32;
+
+  /** The last bucket has no upper bound, so it has only one step. */
+  private static final int STEPS = (BOUNDS.length - 1) * STEPS_PER_BUCKET + 1;
+
+  /** Null until the first recording, because the steps take 4 KiB and most APIs are never used. */
+  private volatile @Nullable AtomicLongArray steps;
 
   /** In nanoseconds, the long polls of many clients would overflow a long within days. */
   private final DoubleAdder sumSeconds = new DoubleAdder();
@@ -47,14 +55,46 @@ public final class Durations {
     while (seconds > BOUNDS[bucket]) {
       bucket++;
     }
-    counts.getAndIncrement(bucket);
+    double share = (seconds - lowerBound(bucket)) / (BOUNDS[bucket] - lowerBound(bucket));
+    int step = Math.min((int) (share * STEPS_PER_BUCKET), STEPS_PER_BUCKET - 1);
+    add(bucket * STEPS_PER_BUCKET + step, 1);
     sumSeconds.add(seconds);
+  }
+
+  private void add(int step, long count) {
+    AtomicLongArray existing = steps;
+    (existing != null ? existing : createSteps()).getAndAdd(step, count);
+  }
+
+  private synchronized AtomicLongArray createSteps() {
+    if (steps == null) {
+      steps = new AtomicLongArray(STEPS);
+    }
+    return steps;
+  }
+
+  private static double lowerBound(int bucket) {
+    return bucket == 0 ? 0 : BOUNDS[bucket - 1];
   }
 
   /** For each bucket; not cumulative. */
   public long[] counts() {
-    long[] copy = new long[BOUNDS.length];
-    Arrays.setAll(copy, counts::get);
+    long[] buckets = new long[BOUNDS.length];
+    AtomicLongArray existing = steps;
+    for (int i = 0; existing != null && i < STEPS; i++) {
+      buckets[i / STEPS_PER_BUCKET] += existing.get(i);
+    }
+    return buckets;
+  }
+
+  /** The count of each step, for {@link #quantileOfSteps}. */
+  @Internal
+  public double[] stepCounts() {
+    double[] copy = new double[STEPS];
+    AtomicLongArray existing = steps;
+    if (existing != null) {
+      Arrays.setAll(copy, i -> (double) existing.get(i));
+    }
     return copy;
   }
 
@@ -73,8 +113,9 @@ public final class Durations {
   public static Durations sum(List<Durations> parts) {
     Durations all = new Durations();
     for (Durations part : parts) {
-      for (int i = 0; i < BOUNDS.length; i++) {
-        all.counts.addAndGet(i, part.counts.get(i));
+      AtomicLongArray existing = part.steps;
+      for (int i = 0; existing != null && i < STEPS; i++) {
+        all.add(i, existing.get(i));
       }
       all.sumSeconds.add(part.sumSeconds());
     }
@@ -87,11 +128,23 @@ public final class Durations {
 
   /** Interpolates within a bucket, as Prometheus does. In seconds; NaN if all counts are 0. */
   public static double quantile(double[] counts, double fraction) {
+    return quantile(counts, 1, fraction);
+  }
+
+  /** Like {@link #quantile}, but wrong by less than a tenth between 0.1 ms and 30 seconds. */
+  @Internal
+  public static double quantileOfSteps(double[] stepCounts, double fraction) {
+    return quantile(stepCounts, STEPS_PER_BUCKET, fraction);
+  }
+
+  private static double quantile(double[] counts, int countsPerBucket, double fraction) {
     double rank = Arrays.stream(counts).sum() * fraction;
     for (int i = 0; i < counts.length; i++) {
       if (counts[i] > 0 && rank <= counts[i]) {
-        double low = i == 0 ? 0 : BOUNDS[i - 1];
-        return Double.isInfinite(BOUNDS[i]) ? low : low + (BOUNDS[i] - low) * rank / counts[i];
+        double low = lowerBound(i / countsPerBucket);
+        double high = BOUNDS[i / countsPerBucket];
+        double share = (i % countsPerBucket + rank / counts[i]) / countsPerBucket;
+        return Double.isInfinite(high) ? low : low + (high - low) * share;
       }
       rank -= counts[i];
     }

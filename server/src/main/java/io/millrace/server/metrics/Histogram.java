@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * A histogram of durations with four buckets per power of two, so that a percentile is at most 25 %
  * too high. Any thread. A recording is one atomic addition without allocation.
+ *
+ * <p>Kept for programs written against 1.2.0. A node uses {@link Durations}.
  */
 public final class Histogram {
   private static final int SUB_BITS = 2;

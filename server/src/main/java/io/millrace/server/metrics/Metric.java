@@ -9,6 +9,8 @@ import java.util.List;
 public enum Metric {
 
   // ---- health
+  NODE_RUNNING(
+      Type.GAUGE, "0 while the node starts or stops, when most other metrics are missing."),
   HEALTH_FINDINGS(
       Type.GAUGE,
       "What each health check has found, in the metadata and on this node.",
@@ -26,6 +28,8 @@ public enum Metric {
   NETWORK_SENT_BYTES(Type.COUNTER, "Bytes of responses, including replication."),
   CONNECTIONS(Type.GAUGE, "Open connections to the client listeners."),
   CONNECTIONS_REFUSED(Type.COUNTER, "Connections refused by a limit or a quota."),
+  FETCH_SESSIONS(Type.GAUGE, "Fetch sessions of consumers and followers."),
+  FETCH_SESSION_EVICTIONS(Type.COUNTER, "Fetch sessions that were ended to make room for another."),
   TOPIC_PRODUCED_BYTES(Type.COUNTER, "Bytes of accepted batches.", "topic"),
   TOPIC_PRODUCED_RECORDS(Type.COUNTER, "Records in accepted batches.", "topic"),
   TOPIC_CONSUMED_BYTES(Type.COUNTER, "Bytes of batches sent to consumers.", "topic"),

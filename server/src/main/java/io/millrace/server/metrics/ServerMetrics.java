@@ -37,8 +37,7 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   private final LongAdder bytesOut = new LongAdder();
   private final LongAdder connections = new LongAdder();
   private final LongAdder connectionsRefused = new LongAdder();
-  private final Histogram produceLatency = new Histogram();
-  private final Histogram fetchLatency = new Histogram();
+  private final ConnectionCounts connectionCounts = new ConnectionCounts();
   private final List<Source> sources = new CopyOnWriteArrayList<>();
   private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
   private final Map<Series, LongSupplier> bySeries = new ConcurrentHashMap<>();
@@ -84,11 +83,11 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   public void requestAnswered(ApiKey key, boolean byFollower, long bytes, long nanos) {
     bytesOut.add(bytes);
     (byFollower ? api(key).ofFollowers() : api(key).ofClients()).record(nanos);
-    if (key == ApiKey.PRODUCE) {
-      produceLatency.record(nanos);
-    } else if (key == ApiKey.FETCH) {
-      fetchLatency.record(nanos);
-    }
+  }
+
+  @Internal
+  public ConnectionCounts connectionCounts() {
+    return connectionCounts;
   }
 
   public void connectionOpened() {
@@ -148,6 +147,13 @@ public final class ServerMetrics implements ServerMetricsMXBean {
     return value == null ? OptionalLong.empty() : OptionalLong.of(value.getAsLong());
   }
 
+  /** The value with this name in JMX; empty if this node has no such value. */
+  @Internal
+  public OptionalLong gaugeValue(String name) {
+    LongSupplier value = gauges.get(name);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value.getAsLong());
+  }
+
   public void collect(Consumer<Sample> out) {
     sources.forEach(source -> source.collect(out));
   }
@@ -155,8 +161,8 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   @Override
   public Map<String, Long> getValues() {
     Map<String, Long> values = new TreeMap<>();
-    latency(values, "produce", produceLatency);
-    latency(values, "fetch", fetchLatency);
+    latency(values, "produce", api(ApiKey.PRODUCE).durations());
+    latency(values, "fetch", api(ApiKey.FETCH).durations());
     apis.forEach(
         (key, api) -> {
           if (api.requests() > 0) {
@@ -170,8 +176,10 @@ public final class ServerMetrics implements ServerMetricsMXBean {
     return values;
   }
 
-  private static void latency(Map<String, Long> values, String name, Histogram histogram) {
-    values.put(name + "-latency-p50-us", histogram.percentileNanos(0.5) / 1000);
-    values.put(name + "-latency-p99-us", histogram.percentileNanos(0.99) / 1000);
+  private static void latency(Map<String, Long> values, String name, Durations durations) {
+    double[] steps = durations.stepCounts();
+    // Without any request, the quantile is NaN, which is rounded to 0.
+    values.put(name + "-latency-p50-us", Math.round(1e6 * Durations.quantileOfSteps(steps, 0.5)));
+    values.put(name + "-latency-p99-us", Math.round(1e6 * Durations.quantileOfSteps(steps, 0.99)));
   }
 }

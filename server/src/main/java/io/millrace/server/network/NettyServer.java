@@ -167,6 +167,7 @@ public final class NettyServer implements AutoCloseable {
       throw new PortTakenException("cannot listen on " + endpoint + ": " + e.getMessage(), e);
     }
     listeners.add(channel);
+    shared.metrics().connectionCounts().addListener(endpoint.listener(), loops.all().size());
     int port = ((InetSocketAddress) channel.localAddress()).getPort();
     return new Endpoint(endpoint.listener(), endpoint.host(), port);
   }
@@ -341,6 +342,7 @@ public final class NettyServer implements AutoCloseable {
       delayReading(channel, Math.max(waitNanos, TimeUnit.MILLISECONDS.toNanos(quotaMillis)));
       countWhileOpen(channel, CONNECTION_BYTES);
       shared.metrics().connectionOpened();
+      CountedChannels.add(channel, listener, shared.metrics().connectionCounts());
       connections.add(channel);
       channel.closeFuture().addListener(closed -> shared.metrics().connectionClosed());
       return gate;
@@ -372,6 +374,7 @@ public final class NettyServer implements AutoCloseable {
               transport.identity().address(),
               loops.loopOf(channel.eventLoop()));
       peer.identify(transport.identity());
+      peer.countAs(CountedChannels.entryOf(channel));
       if (security.requiresProofOfReplicas()) {
         peer.requireProofOfReplica();
       }

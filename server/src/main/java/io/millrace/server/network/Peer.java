@@ -1,10 +1,12 @@
 package io.millrace.server.network;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.metrics.ConnectionCounts;
 import io.millrace.server.quota.Allowance;
 import io.millrace.server.sasl.SaslSession;
 import java.net.InetAddress;
@@ -38,6 +40,7 @@ public final class Peer {
   private Identity identity;
   private ClientSoftware software = ClientSoftware.UNNAMED;
   private @Nullable SaslSession sasl;
+  private ConnectionCounts.@Nullable Connection counted;
   private long fetchSentAfterNanos = NEVER;
   private long fetchEndedNanos = NEVER;
   private long silentNanos;
@@ -120,6 +123,19 @@ public final class Peer {
 
   public void callsItself(String name) {
     software = ClientSoftware.named(name);
+  }
+
+  /** Also tells the metrics which library the connection uses. */
+  @Internal
+  public void callsItself(String name, String version) {
+    callsItself(name);
+    if (counted != null) {
+      counted.usesLibrary(name, version);
+    }
+  }
+
+  void countAs(ConnectionCounts.@Nullable Connection entry) {
+    counted = entry;
   }
 
   /** The logins of the connection; null if it needs none. */

@@ -14,6 +14,7 @@ import io.millrace.replication.RoleSnapshot;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,7 +45,7 @@ public record ReplicaMetrics(
     metrics.add(
         Metric.REPLICAS_OFFLINE,
         "partitions-offline-here",
-        () -> count(ReplicatedPartition::role, role -> role.role() == RoleSnapshot.Role.OFFLINE));
+        () -> registry.offlineReplicas().values().stream().mapToLong(List::size).sum());
     metrics.add(
         Metric.LED_UNDER_REPLICATED_PARTITIONS,
         "under-replicated-partitions",

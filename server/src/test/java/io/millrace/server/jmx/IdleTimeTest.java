@@ -11,7 +11,12 @@ class IdleTimeTest {
   private final ManualLoop second = new ManualLoop();
   private long cpu;
   private long age;
-  private final IdleTime idle = new IdleTime(List.of(first, second), () -> cpu, () -> age);
+  private final StallProbe ofFirst = new StallProbe(first, () -> age);
+  private final StallProbe ofSecond = new StallProbe(second, () -> age);
+  private final IdleTime idle =
+      new IdleTime(
+          List.of(() -> cpu / 2, () -> (ofFirst.stuckNanos() + ofSecond.stuckNanos()) / 2),
+          () -> age);
 
   @Test
   void threadsThatRunTheirTasks_areIdleUnlessTheyUseACpu() {
@@ -38,8 +43,8 @@ class IdleTimeTest {
     assertThat(idleDuring100Nanos(0, first, second)).isEqualTo(100);
   }
 
-  private double idleDuring100Nanos(long cpuNanos, ManualLoop... running) {
-    double before = idle.nanos();
+  private long idleDuring100Nanos(long cpuNanos, ManualLoop... running) {
+    long before = idle.nanos();
     ManualLoop.runAll(running);
     age += 100;
     cpu += cpuNanos;

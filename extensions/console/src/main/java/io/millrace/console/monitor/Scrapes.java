@@ -1,5 +1,6 @@
 package io.millrace.console.monitor;
 
+import io.millrace.api.Internal;
 import io.millrace.console.access.ClusterAccess;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
@@ -11,6 +12,7 @@ import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.health.HealthMonitor;
 import io.millrace.server.measure.Backlog;
 import io.millrace.server.measure.GroupLags;
@@ -27,6 +29,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -73,6 +76,7 @@ public record Scrapes(
     HealthMetrics.add(out, health.join());
     lags.ifPresent(measured -> addLags(out, measured));
     context.metrics().collect(out::add);
+    out.add(Metric.NODE_RUNNING.at(1));
     addDisks(out);
     addQuorum(out, quorum.join().orElse(null));
     addCluster(out, node.image());
@@ -81,6 +85,29 @@ public record Scrapes(
 
     List<MetricSnapshot> all = new ArrayList<>(out.finish());
     Jvm.REGISTRY.scrape().forEach(all::add);
+    return page(all);
+  }
+
+  /**
+   * The answer of a node that starts or stops. Such a node cannot check a login, so it tells only
+   * what anyone can learn from the probes under /health.
+   */
+  @Internal
+  public static Response whileNotRunning(NodeContext context) {
+    Exposition out = new Exposition(Permissions.all(), 0);
+    out.add(Metric.NODE_RUNNING.at(0));
+    if (!context.hasReachedQuorum()) {
+      out.add(Metric.QUORUM_HAS_LEADER.at(0));
+      out.add(Metric.QUORUM_IS_LEADER.at(0));
+    }
+    try {
+      return page(out.finish());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Response page(List<MetricSnapshot> all) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(text, new MetricSnapshots(all));
     return Response.bytes(200, PrometheusTextFormatWriter.CONTENT_TYPE, text.toByteArray());

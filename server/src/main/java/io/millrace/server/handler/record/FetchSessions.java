@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class FetchSessions {
   private final SplittableRandom random;
   private final ConcurrentHashMap<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
   private final HeapBudget budget;
+  private final LongAdder evictions = new LongAdder();
 
   FetchSessions(int limit, Clock clock, SplittableRandom random) {
     this(limit, HeapBudget.unlimited(), clock, random);
@@ -50,6 +52,10 @@ final class FetchSessions {
 
   int size() {
     return sessions.size();
+  }
+
+  long evictions() {
+    return evictions.sum();
   }
 
   /** A new session, or null when there is no room. */
@@ -110,6 +116,7 @@ final class FetchSessions {
       return false;
     }
     remove(oldest.id());
+    evictions.increment();
     return true;
   }
 }

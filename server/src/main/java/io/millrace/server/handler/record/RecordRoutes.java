@@ -21,8 +21,11 @@ import io.millrace.server.coordinator.transaction.CoordinatorLinks;
 import io.millrace.server.handler.MisdirectedClients;
 import io.millrace.server.handler.Route;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.metrics.ServerMetrics;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** The APIs that write and read records. */
 public final class RecordRoutes {
@@ -101,10 +104,11 @@ public final class RecordRoutes {
         coordinators,
         sessionBudget,
         reads,
-        unreported);
+        unreported,
+        null);
   }
 
-  /** The same routes, which tell of the writes that reach the wrong broker. */
+  /** The same routes, which tell of the writes that reach the wrong broker, and add metrics. */
   @Internal
   public static List<Route<?>> of(
       NetworkConfig config,
@@ -116,10 +120,15 @@ public final class RecordRoutes {
       CoordinatorLinks coordinators,
       HeapBudget sessionBudget,
       ReadMemory reads,
-      MisdirectedClients misdirected) {
+      MisdirectedClients misdirected,
+      @Nullable ServerMetrics metrics) {
     PartitionLookup partitions = new PartitionLookup(metadata, registry);
     FetchSessions sessions =
         new FetchSessions(config.fetchSessionSlots(), sessionBudget, clock, random);
+    if (metrics != null) {
+      metrics.add(Metric.FETCH_SESSIONS, "fetch-sessions", sessions::size);
+      metrics.add(Metric.FETCH_SESSION_EVICTIONS, "fetch-session-evictions", sessions::evictions);
+    }
     return List.of(
         Route.of(
             ApiKey.WRITE_TXN_MARKERS,

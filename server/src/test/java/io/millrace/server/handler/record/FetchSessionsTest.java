@@ -122,6 +122,7 @@ class FetchSessionsTest {
 
     assertThat(follower).isNotNull();
     assertThat(sessions.size()).isEqualTo(2);
+    assertThat(sessions.evictions()).isEqualTo(1);
   }
 
   @Test
