@@ -179,10 +179,8 @@ public final class Daemon {
    * Ctrl-C in the terminal does not stop it.
    */
   private static List<String> commandLine(List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-      command.add("/usr/bin/setsid");
-    }
+    String searchPath = "/usr/bin:/bin:" + System.getenv().getOrDefault("PATH", "");
+    List<String> command = new ArrayList<>(Detachment.prefix(searchPath));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.addAll(words(System.getenv("MILLRACE_JVM_OPTS")));
