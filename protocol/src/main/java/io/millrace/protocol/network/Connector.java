@@ -100,12 +100,8 @@ final class Connector {
           failure);
       return;
     }
-    try {
-      untried.addAll(List.of(addresses));
-      tryNextAddress();
-    } catch (RuntimeException e) {
-      fail(String.valueOf(e.getMessage()), e);
-    }
+    untried.addAll(List.of(addresses));
+    tryNextAddress();
   }
 
   private void skipAddress(String why, @Nullable Throwable cause) {
@@ -117,6 +113,11 @@ final class Connector {
   }
 
   private void tryNextAddress() {
+    loops.withBootstrap(
+        this::openChannel, failure -> fail(String.valueOf(failure.getMessage()), failure));
+  }
+
+  private void openChannel(Bootstrap bootstrap) {
     if (result.isCancelled()) {
       return;
     }
@@ -124,9 +125,7 @@ final class Connector {
     InFlightPlaces inFlight = new InFlightPlaces(config.maxInFlight());
     ConnectionHandler handler = new ConnectionHandler(peer, config, inFlight);
     ChannelFuture connecting =
-        new Bootstrap()
-            .group(loops.group())
-            .channel(loops.channelType())
+        bootstrap
             .option(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.SO_KEEPALIVE, true)

@@ -4,8 +4,10 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.memory.MemoryShare;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -20,6 +22,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -31,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The network threads that connections share. Daemon threads, started when first used. Any thread.
@@ -132,6 +136,37 @@ public final class NetworkLoops implements AutoCloseable {
 
   public EventLoopGroup group() {
     return group;
+  }
+
+  /**
+   * Runs {@code connect} on the next thread, with a bootstrap for a connection on that thread. A
+   * connect from another thread can meet a loop that has just ended. Netty then logs stack traces,
+   * and never calls the listeners.
+   *
+   * @param onFailure is called if the loops are closed, or if {@code connect} throws
+   */
+  @Internal
+  public void withBootstrap(Consumer<Bootstrap> connect, Consumer<Throwable> onFailure) {
+    io.netty.channel.EventLoop thread = group.next();
+    Runnable refuse = () -> onFailure.accept(new IOException("the network threads have stopped"));
+    Runnable attempt =
+        () -> {
+          if (thread.isShuttingDown()) {
+            refuse.run();
+            return;
+          }
+          try {
+            connect.accept(new Bootstrap().group(thread).channel(channelType()));
+          } catch (RuntimeException e) {
+            TaskFailures.reportIfBug(e);
+            onFailure.accept(e);
+          }
+        };
+    try {
+      thread.execute(TaskFailures.reporting(attempt));
+    } catch (RejectedExecutionException ended) {
+      refuse.run();
+    }
   }
 
   /** The class of outgoing connections on these loops. */

@@ -96,6 +96,28 @@ class ConnectionTest {
   }
 
   @Test
+  void connectDuringOrAfterTheShutdownOfTheLoops_fails() throws Exception {
+    try (ScriptedPeer peer = answering((request, out) -> {})) {
+      NetworkLoops loops = new NetworkLoops("stopping", 1);
+      CompletableFuture<Void> resume = new CompletableFuture<>();
+      loops.group().execute(resume::join);
+
+      var during = Connection.connect(loops, "127.0.0.1", peer.port(), CONFIG);
+      CompletableFuture<Void> ended = loops.shutdown();
+      resume.complete(null);
+      ended.get();
+      var after = Connection.connect(loops, "127.0.0.1", peer.port(), CONFIG);
+
+      for (var attempt : List.of(during, after)) {
+        assertThat(attempt)
+            .failsWithin(SOON)
+            .withThrowableOfType(ExecutionException.class)
+            .withMessageContaining("the network threads have stopped");
+      }
+    }
+  }
+
+  @Test
   void hostName_isLookedUp() throws Exception {
     try (ScriptedPeer peer = answering((request, out) -> {})) {
       Connection connection =

@@ -4,7 +4,6 @@ import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.protocol.network.NetworkLoops;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -50,13 +49,14 @@ public final class NetworkPortProbe implements PortProbe {
             done.channel().close();
           }
         };
-    new Bootstrap()
-        .group(loops.group())
-        .channel(loops.channelType())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-        .handler(new ChannelInboundHandlerAdapter())
-        .connect(address, port)
-        .addListener(report);
+    loops.withBootstrap(
+        bootstrap ->
+            bootstrap
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(address, port)
+                .addListener(report),
+        failure -> refused.complete(false));
     return refused;
   }
 

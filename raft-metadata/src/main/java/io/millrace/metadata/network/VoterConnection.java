@@ -14,7 +14,6 @@ import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.tls.NodeTrust;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -102,40 +101,45 @@ public final class VoterConnection implements AutoCloseable {
       Duration connectTimeout) {
     CompletableFuture<VoterConnection> connected = new CompletableFuture<>();
     Answers answers = new Answers(voter);
-    new Bootstrap()
-        .group(network.loops().group())
-        .channel(network.loops().channelType())
-        .option(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
-        .handler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                NodeTrust trust = network.trust();
-                if (trust != null) {
-                  trust.secure(channel, voter.host(), voter.port());
-                }
-                channel
-                    .pipeline()
-                    .addLast(new FrameDecoder(ControllerProtocol.MAX_RESPONSE_BYTES), answers);
-              }
-            })
-        .connect(address)
-        .addListener(
-            (ChannelFutureListener)
-                done -> {
-                  if (!done.isSuccess()) {
-                    connected.completeExceptionally(
-                        new IOException(
-                            "cannot connect to voter " + voter + ": " + done.cause().getMessage(),
-                            done.cause()));
-                    return;
-                  }
-                  done.channel().writeAndFlush(Unpooled.wrappedBuffer(ControllerProtocol.MAGIC));
-                  connected.complete(new VoterConnection(voter, done.channel(), answers));
-                });
+    Consumer<Throwable> fail =
+        cause ->
+            connected.completeExceptionally(
+                new IOException(
+                    "cannot connect to voter " + voter + ": " + cause.getMessage(), cause));
+    ChannelInitializer<Channel> initializer =
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            NodeTrust trust = network.trust();
+            if (trust != null) {
+              trust.secure(channel, voter.host(), voter.port());
+            }
+            channel
+                .pipeline()
+                .addLast(new FrameDecoder(ControllerProtocol.MAX_RESPONSE_BYTES), answers);
+          }
+        };
+    ChannelFutureListener report =
+        done -> {
+          if (!done.isSuccess()) {
+            fail.accept(done.cause());
+            return;
+          }
+          done.channel().writeAndFlush(Unpooled.wrappedBuffer(ControllerProtocol.MAGIC));
+          connected.complete(new VoterConnection(voter, done.channel(), answers));
+        };
+    NetworkLoops loops = network.loops();
+    loops.withBootstrap(
+        bootstrap ->
+            bootstrap
+                .option(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
+                .handler(initializer)
+                .connect(address)
+                .addListener(report),
+        fail);
     return connected;
   }
 
