@@ -62,6 +62,8 @@
         <version>2.13.0</version>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
+          <!-- Otherwise each build would search all jars for files to import. -->
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <!-- Compiled separately below, so that the checks do not apply to generated code. -->
           <registerAsCompilationRoot>false</registerAsCompilationRoot>
           <outputDirectory>${proto.sources}</outputDirectory>

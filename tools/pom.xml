@@ -204,8 +204,10 @@
                 </goals>
                 <configuration>
                   <executable>sh</executable>
-                  <commandlineArgs>src/build/commit</commandlineArgs>
-                  <outputFile>${project.build.outputDirectory}/io/millrace/tools/commit.txt</outputFile>
+                  <arguments>
+                    <argument>src/build/commit</argument>
+                    <argument>${project.build.outputDirectory}/io/millrace/tools/commit.txt</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>

@@ -6,8 +6,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * {@code millrace package}. The launcher script makes the archive, because that needs a build; this
- * class only provides the help, and the error for installations without sources.
+ * {@code millrace package}. The script deploy/package makes the archive, because that needs a
+ * build; this class only provides the help, and the error for installations without sources.
  */
 @Command(
     name = "package",

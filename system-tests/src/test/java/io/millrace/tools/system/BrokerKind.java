@@ -44,6 +44,7 @@ enum BrokerKind {
       launcher.command().addAll(command(config));
       launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
       launcher.environment().put("MILLRACE_JVM_OPTS", "-ea");
+      launcher.environment().put("MILLRACE_NO_BUILD", "1");
       return launcher;
     }
 

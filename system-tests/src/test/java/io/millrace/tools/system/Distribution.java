@@ -26,6 +26,7 @@ public final class Distribution {
     Path launcher = Files.copy(Path.of("../millrace"), scratch.resolve("millrace"));
     ProcessBuilder builder = new ProcessBuilder("bash", launcher.toString(), "node", "start");
     builder.environment().put("JAVA_HOME", scratch.toString());
+    builder.environment().put("MILLRACE_NO_BUILD", "1");
     Process process = builder.start();
     List<String> arguments =
         new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,10 @@ final class LauncherIT {
   @BeforeEach
   void installWhatIsBuilt() throws IOException {
     Path dist = Files.createDirectories(home.resolve("tools/target/dist"));
-    Files.copy(Path.of("..", "millrace"), home.resolve("millrace"));
+    Files.createDirectory(home.resolve("deploy"));
+    for (String script : List.of("millrace", "deploy/build", "deploy/package")) {
+      Files.copy(Path.of("..", script), home.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+    }
     Files.createSymbolicLink(dist.resolve("lib"), Distribution.LIB);
     Files.createFile(dist.resolve("built"));
   }

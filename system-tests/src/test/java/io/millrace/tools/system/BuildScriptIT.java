@@ -1,0 +1,188 @@
+package io.millrace.tools.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When the launcher builds, packages and records class data. Maven and Java are fakes here. */
+@Timeout(120)
+final class BuildScriptIT {
+
+  private Path clone;
+
+  @BeforeEach
+  void createClone(@TempDir Path directory) throws IOException {
+    clone = directory.resolve("a clone");
+    Files.createDirectories(clone.resolve("deploy"));
+    for (String file : List.of("millrace", "deploy/build", "deploy/package", ".gitattributes")) {
+      Files.copy(Path.of("..", file), clone.resolve(file), COPY_ATTRIBUTES);
+    }
+    write("pom.xml", "  <version>1.2.3</version>\n");
+    for (String file : List.of("README.md", "LICENSE", "docs/README.md", "builds", "trials")) {
+      write(file, "");
+    }
+    write("fakes/release", "JAVA_VERSION=\"17\"\n");
+    write(
+        "fakes/bin/mvn",
+        """
+        #!/usr/bin/env bash
+        echo "$*" >>builds
+        eval "${DURING_BUILD:-}"
+        mkdir -p tools/target/dist/lib extensions/testkit/target
+        : >>tools/target/dist/lib/a.jar
+        [[ $* != *-Psbom* ]] || touch tools/target/dist/sbom.cdx.json
+        """);
+    write(
+        "fakes/bin/java",
+        """
+        #!/usr/bin/env bash
+        for option in "$@"; do
+          if [[ $option = -XX:ArchiveClassesAtExit=* ]]; then
+            touch "${option#*=}"
+            echo "trial${MILLRACE_APPLY_FILE:-}" >>trials
+          fi
+        done
+        """);
+  }
+
+  @Test
+  void onlyTheFirstCommandAndAChangedSource_startABuild() throws Exception {
+    shell("./millrace --version; ./millrace --version");
+    assertThat(lines("builds")).singleElement().asString().contains("-Pwithout-tests");
+
+    shell("touch -t 200001010000 tools/target/dist/built; MILLRACE_NO_BUILD=1 ./millrace");
+    assertThat(lines("builds")).hasSize(1);
+
+    shell("./millrace; ./millrace");
+    assertThat(lines("builds")).hasSize(2);
+  }
+
+  @Test
+  void failedBuild_showsItsErrors_andIsRepeated() throws Exception {
+    String output = shell("! DURING_BUILD='echo [ERROR] a typo; exit 1' ./millrace --version");
+    shell("./millrace --version");
+
+    assertThat(output).contains("a typo", "the build failed");
+    assertThat(lines("builds")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flock", "nothing"})
+  void build_holdsTheLock_alsoWithoutTheProgramFlock(String hidden) throws Exception {
+    shell(
+        """
+        command() { [ "$2" != %s ] && builtin command "$@"; }
+        export -f command
+        try_lock='perl -e "exit !flock STDIN, 6" <tools/target/build.lock'
+        DURING_BUILD="$try_lock || touch locked" ./millrace --version
+        eval "$try_lock"
+        """
+            .formatted(hidden));
+
+    assertThat(clone.resolve("locked")).exists();
+  }
+
+  @Test
+  void packaging_needsOneBuildAndNoTrialRun() throws Exception {
+    shell("./millrace package; ./millrace package");
+    assertThat(lines("trials")).isEmpty();
+
+    shell("./millrace streams new counter");
+    assertThat(lines("builds")).hasSize(1);
+  }
+
+  @Test
+  void withoutMaven_commandsUseTheLastBuild_butPackagingFails() throws Exception {
+    String script =
+        """
+        ./millrace --version
+        touch -t 200001010000 tools/target/dist/built
+        command() { [ "$2" != mvn ] && builtin command "$@"; }
+        export -f command
+        ./millrace --version
+        ! ./millrace package
+        """;
+
+    assertThat(shell(script)).contains("using the last build", "this command needs a build");
+  }
+
+  @Test
+  void archive_hasTheFilesThatItsPagesLinkTo() throws Exception {
+    write("docs/README.md", "[a](../bench/a.md#top), [b](https://example.org), [c](#top)");
+    write("bench/a.md", "[itself](a.md), [back](../docs/README.md), ![chart](charts/b.png)");
+    write("bench/charts/b.png", "");
+    write("bench/unlinked.md", "");
+
+    assertThat(shell("./millrace package; tar -tzf target/*.tar.gz"))
+        .contains("millrace-1.2.3/bench/a.md", "millrace-1.2.3/bench/charts/b.png")
+        .doesNotContain("unlinked");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "quickstart, 1",
+    "node start --daemon, 1",
+    "node start --from-env, 0",
+    "node start --help, 0",
+    "node status, 0",
+    "topics list, 0"
+  })
+  void archiveInAScript_getsClassDataWithItsFirstNode(String line, int trials) throws Exception {
+    write("lib/a.jar", "");
+
+    shell("export MILLRACE_APPLY_FILE=a.yaml; ./millrace %1$s; ./millrace %1$s".formatted(line));
+
+    assertThat(lines("trials")).hasSize(trials).allMatch("trial"::equals);
+  }
+
+  @Test
+  void trialRunWithoutATemporaryDirectory_doesNotKeepANodeFromStarting() throws Exception {
+    write("lib/a.jar", "");
+
+    assertThat(shell("TMPDIR=missing ./millrace node start")).contains("take a little longer");
+  }
+
+  @Test
+  void checkoutByGitForWindows_keepsUnixLineEnds() throws Exception {
+    shell("git init -q; git add .; rm millrace; git -c core.autocrlf=true checkout millrace");
+
+    assertThat(clone.resolve("millrace")).content().doesNotContain("\r");
+  }
+
+  private void write(String name, String content) throws IOException {
+    Path file = clone.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, content);
+    assertThat(file.toFile().setExecutable(content.startsWith("#!"))).isTrue();
+  }
+
+  private List<String> lines(String name) throws IOException {
+    return Files.readAllLines(clone.resolve(name));
+  }
+
+  private String shell(String script) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-ec", script)
+            .directory(clone.toFile())
+            .redirectErrorStream(true);
+    builder.environment().clear();
+    builder.environment().put("PATH", clone.resolve("fakes/bin") + ":" + System.getenv("PATH"));
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+}
