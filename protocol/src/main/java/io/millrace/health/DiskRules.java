@@ -46,7 +46,8 @@ public final class DiskRules {
     return Check.DISK_OFFLINE
         .found(Subject.ofNode(broker), path + " on broker " + broker + " has space again")
         .withAdvice(
-            "Wait until the broker has opened the directory. If this lasts, its log says why.",
+            "Wait until the broker has opened the directory. If this lasts, read its log, and"
+                + " check whether the disk has run out of inodes ('df -i') or reached a quota.",
             "millrace cluster status --wait-s 300");
   }
 

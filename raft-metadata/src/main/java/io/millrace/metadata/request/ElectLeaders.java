@@ -107,7 +107,9 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
     return unclean
         ? Result.of(
             ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-            "no replica of " + state.replicas() + " is alive")
+            "the replicas on brokers "
+                + state.replicas()
+                + " are down or cannot open their logs; 'millrace cluster status' says what to do")
         : Result.of(
             ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
             "preferred leader "
