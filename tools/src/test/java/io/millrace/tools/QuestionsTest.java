@@ -63,6 +63,8 @@ class QuestionsTest {
           users add h                            | users remove h                         | users list                 | user h
           topics create i                        | topics alter i -c retention.ms=5000000 | export --only topics       | retention falls
           topics create j                        | configs alter --topic j cleanup.policy=compact | export --only topics | compaction
+          topics create k1                       | topics alter --pattern k[12] -p 7      | export --only topics       | k1 7 partitions
+          topics create l1                       | topics delete --pattern l[12]          | topics list --names        | topic l1 with all
           """)
   void finalChange_isMadeOnlyAfterYes(String setup, String command, String state, String shown) {
     for (String step : setup.split("; ")) {

@@ -8,7 +8,6 @@ import io.millrace.client.ConfigResource;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.config.Spelling;
-import io.millrace.server.config.KnownKafkaKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,25 +21,29 @@ public final class ConfigEdits {
   private ConfigEdits() {}
 
   /** Shows a person how units were understood, since 6m could be meant as six months. */
+  public static Map<String, String> parse(Console console, Map<String, String> typed) {
+    Map<String, String> parsed = ConfigUnits.parse(typed);
+    parsed.forEach(
+        (key, value) -> {
+          if (!value.equals(typed.get(key))) {
+            console.hint(
+                key + "=" + typed.get(key) + " means " + ConfigUnits.show(key, value) + ".");
+          }
+        });
+    return parsed;
+  }
+
   public static List<ConfigChange> of(
       Console console, Map<String, String> set, List<String> deleted) {
     List<ConfigChange> changes = new ArrayList<>();
-    set.forEach(
-        (key, typed) -> {
-          String value = ConfigUnits.parse(key, typed);
-          if (!value.equals(typed)) {
-            console.hint(key + "=" + typed + " means " + ConfigUnits.show(key, value) + ".");
-          }
-          changes.add(ConfigChange.set(key, value));
-        });
+    parse(console, set).forEach((key, value) -> changes.add(ConfigChange.set(key, value)));
     deleted.forEach(key -> changes.add(ConfigChange.delete(key)));
     return changes;
   }
 
   /**
-   * Brokers accept the deletion of any name, as Kafka's do, so a typo would pass for a reset. A
-   * name that resembles no config only causes a warning, because scripts for Kafka may reset other
-   * configs.
+   * Brokers accept the deletion of any name, as Kafka's do, so a typo would pass for a reset. An
+   * unknown name is no error, because scripts for Kafka may reset configs that Millrace lacks.
    */
   public static void checkDeleted(
       ClusterOptions cluster,
@@ -73,11 +76,6 @@ public final class ConfigEdits {
       Console console, ConfigResource resource, String key, Set<String> known) {
     String problem = key + " is not a config that can be reset for " + resource;
     String nearest = Spelling.nearest(key, known);
-    if (nearest != null
-        && !(resource.type() == ConfigResource.Type.BROKER
-            && KnownKafkaKeys.names().contains(key))) {
-      throw new CommandFailure(ExitCode.FAILED, problem, "Did you mean " + nearest + "?");
-    }
-    console.err().println("millrace: warning: " + problem);
+    console.warn(problem + (nearest == null ? "" : ". Did you mean " + nearest + "?"));
   }
 }

@@ -106,6 +106,14 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
       return;
     }
     String advice = Spelling.advice(missing.get(0), known);
+    if (missing.size() < keys.size()) {
+      console.warn(
+          "found no value of "
+              + String.join(" or ", missing)
+              + "."
+              + (advice == null ? "" : " " + Phrases.capitalized(advice)));
+      return;
+    }
     throw new CommandFailure(
         ExitCode.FAILED,
         "found no config named " + String.join(" or ", missing),

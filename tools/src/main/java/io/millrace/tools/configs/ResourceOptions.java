@@ -85,13 +85,11 @@ final class ResourceOptions {
     for (String group : groups) {
       if (!known.contains(group)) {
         String nearest = Spelling.nearest(group, known);
-        console
-            .err()
-            .println(
-                "millrace: warning: found no group "
-                    + group
-                    + ". Its configs apply once it exists."
-                    + (nearest == null ? "" : " Did you mean " + nearest + "?"));
+        console.warn(
+            "found no group "
+                + group
+                + ". Its configs apply once it exists."
+                + (nearest == null ? "" : " Did you mean " + nearest + "?"));
       }
     }
   }

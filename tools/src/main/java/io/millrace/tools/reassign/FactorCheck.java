@@ -62,7 +62,15 @@ final class FactorCheck {
               if (!isRepair(input, partition, target.size())) {
                 checkPolicy(partition.topic(), target.size(), before, after, policy);
               }
-              checkMinInSync(partition.topic(), target.size(), isDeliberate ? after : before);
+              checkMinInSync(partition.topic(), target.size(), after);
+              if (!isDeliberate && target.size() < before) {
+                throw refusal(
+                    partition.topic(),
+                    target.size(),
+                    entry.name(),
+                    before,
+                    " To do this anyway, add --lower.");
+              }
               if (after < before) {
                 warnings.add(
                     "min.insync.replicas of %s is not set, so it falls from %d to %d"
@@ -75,7 +83,7 @@ final class FactorCheck {
             }
           }
         });
-    warnings.forEach(warning -> console.err().println("millrace: warning: " + warning));
+    warnings.forEach(warning -> console.warn(warning));
   }
 
   /** The policy allows a move that leaves as many replicas as are working now. */

@@ -4,6 +4,7 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
+import io.millrace.health.Phrases;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +34,8 @@ final class MoveCheck {
               state == null
                   ? "topic "
                       + partition.topic()
-                      + " has only the partitions 0 to "
-                      + last.getOrDefault(partition.topic(), 0)
+                      + " has only "
+                      + Phrases.count(last.getOrDefault(partition.topic(), -1) + 1L, "partition")
                   : refusal(brokers, state, target);
           if (reason != null) {
             refused.put(partition, reason);

@@ -54,7 +54,7 @@ final class PlanOptions {
   @Option(
       names = "--lower",
       description =
-          "Remove replicas beyond --replication-factor, instead of balancing. Keeps in-sync replicas and the spread over racks. Needs --topic.")
+          "Remove replicas beyond --replication-factor, instead of balancing. Keeps in-sync replicas and the spread over racks. Needs --topic. With a plan file, lets the default of min.insync.replicas fall.")
   private boolean lower;
 
   void check() {
@@ -99,11 +99,9 @@ final class PlanOptions {
             .sorted()
             .toList();
     if (!larger.isEmpty()) {
-      console
-          .err()
-          .println(
-              "millrace: warning: the replication factor of %s stays above %d. To remove replicas, add --lower%s."
-                  .formatted(Phrases.some(larger), factor, topics.isEmpty() ? " and --topic" : ""));
+      console.warn(
+          "the replication factor of %s stays above %d. To remove replicas, add --lower%s."
+              .formatted(Phrases.some(larger), factor, topics.isEmpty() ? " and --topic" : ""));
     }
   }
 
@@ -112,7 +110,7 @@ final class PlanOptions {
   }
 
   boolean areGiven() {
-    return !topics.isEmpty() || !brokers.isEmpty() || replicationFactor != null || lower;
+    return !topics.isEmpty() || !brokers.isEmpty() || replicationFactor != null;
   }
 
   /**

@@ -78,7 +78,9 @@ final class ReassignApplyCommand implements Callable<Integer> {
   public Integer call() {
     throttle = rate == null ? null : Throttle.parse(rate);
     Map<TopicPartition, List<Integer>> fromFile = file == null ? null : read(file);
-    options.check();
+    if (fromFile == null) {
+      options.check();
+    }
     undo.check();
     try (Admin admin = cluster.admin()) {
       PlanInput input =
@@ -98,7 +100,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       options.warnOfKeptReplicas(console, input);
       if (targets.isEmpty()) {
         if (!dryRun.isDryRun()) {
-          undo.save(console, input, Set.of());
+          undo.save(console, input, targets);
         }
         return moving.isEmpty() ? nothingToMove(input) : awaitEarlier(admin, moving);
       }
@@ -117,7 +119,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       if (dryRun.stops(console, () -> preview(targets))) {
         return ExitCode.OK;
       }
-      undo.save(console, input, targets.keySet());
+      undo.save(console, input, targets);
       return move(admin, targets, moving);
     }
   }
@@ -152,6 +154,8 @@ final class ReassignApplyCommand implements Callable<Integer> {
           .err()
           .println(
               "To limit the moves of other partitions, run: millrace reassign throttle " + rate);
+    } else if (throttle != null) {
+      console.warn("--throttle has no effect, because nothing moves");
     }
     return done(Map.of(), Map.of());
   }
@@ -198,7 +202,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
     if (options.areGiven()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "a plan in a file cannot be combined with --topic, --brokers, --replication-factor or --lower",
+          "a plan in a file cannot be combined with --topic, --brokers or --replication-factor",
           null);
     }
     try (Reader text = new StringReader(TextFiles.read(path))) {

@@ -3,6 +3,7 @@ package io.millrace.tools.reassign;
 import io.millrace.client.Admin;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import java.util.List;
@@ -50,7 +51,12 @@ final class ReassignPlanCommand implements Callable<Integer> {
       } else {
         PlanReport report = new PlanReport(view, targets, Throttle.expectedSpeed(cluster, admin));
         report.print(console);
-        TargetCheck.run(cluster, admin, console, view, report.received());
+        try {
+          TargetCheck.run(cluster, admin, console, view, report.received());
+        } catch (CommandFailure noRoom) {
+          // A plan that does not fit is still useful as a draft to edit.
+          console.warn(String.valueOf(noRoom.getMessage()));
+        }
         Throttle.warnOfKafkaThrottle(cluster, admin, console);
         console.say("Start the moves: millrace reassign apply, with the same options.");
       }

@@ -28,8 +28,8 @@ final class ReplicaRemoval {
 
   /**
    * Keeps in-sync replicas in as many racks as possible. Among these, the preferred leader stays,
-   * and then the brokers with the fewest replicas. A broker that is being emptied stays only as a
-   * place for the balance planner to fill.
+   * and then the brokers with the fewest replicas. A replica on a broker that is being emptied
+   * stays only so that the planner replaces it.
    *
    * @throws CommandFailure if the factor or the spread over racks needs a replica that is not in
    *     sync

@@ -15,7 +15,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -51,12 +50,12 @@ final class UndoOption {
   }
 
   /** A partition that is already moving goes back to the target of that earlier move. */
-  void save(Console console, PlanInput input, Set<TopicPartition> partitions) {
+  void save(Console console, PlanInput input, Map<TopicPartition, List<Integer>> targets) {
     if (file == null) {
       return;
     }
     Map<TopicPartition, List<Integer>> before = new TreeMap<>();
-    partitions.forEach(partition -> before.put(partition, input.settledReplicas(partition)));
+    targets.keySet().forEach(partition -> before.put(partition, input.settledReplicas(partition)));
     try {
       DurableFiles.replace(
           file, (Json.line(PlanFile.json(before)) + "\n").getBytes(StandardCharsets.UTF_8));
@@ -66,9 +65,14 @@ final class UndoOption {
           "cannot write " + file + ": " + FailureReporter.text(e),
           "Nothing was moved.");
     }
+    boolean addsReplicas =
+        targets.entrySet().stream()
+            .anyMatch(one -> one.getValue().size() > input.settledReplicas(one.getKey()).size());
     console.say(
         before.isEmpty()
             ? "Saved an empty plan in " + file + "."
-            : "To undo the moves: millrace reassign apply " + ShellWord.of(file.toString()));
+            : "To undo the moves: millrace reassign apply "
+                + ShellWord.of(file.toString())
+                + (addsReplicas ? " --lower" : ""));
   }
 }

@@ -100,11 +100,24 @@ final class TopicsAlterCommand implements Callable<Integer> {
         losses.warn(console);
         topics.forEach(this::report);
       } else {
-        confirmation.ask(console, losses::find);
+        confirmation.ask(console, () -> finalChanges(losses, growth));
         send(admin, topics, edits, growth, false, this::report);
       }
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * Partitions cannot be removed again, and the user has not seen which topics a pattern matches.
+   */
+  private List<String> finalChanges(ConfigLosses losses, Map<String, Integer> growth) {
+    List<String> changes = new ArrayList<>(losses.find());
+    if (pattern.isGiven()) {
+      growth.forEach(
+          (topic, count) ->
+              changes.add("give topic " + topic + " " + count + " partitions for good"));
+    }
+    return changes;
   }
 
   /** The new numbers of partitions. A pattern may match topics that have that number already. */

@@ -7,7 +7,7 @@ import io.millrace.client.NewTopic;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
-import io.millrace.tools.cli.ConfigUnits;
+import io.millrace.tools.cli.ConfigEdits;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TopicArgument;
@@ -100,13 +100,13 @@ final class TopicsCreateCommand implements Callable<Integer> {
             null);
       }
       return NewTopic.of(topic, parseAssignment(replicaAssignment))
-          .withConfigs(ConfigUnits.parse(configs));
+          .withConfigs(ConfigEdits.parse(console, configs));
     }
     return NewTopic.of(
             topic,
             atLeastOne("--partitions", partitions),
             atLeastOne("--replication-factor", replicationFactor))
-        .withConfigs(ConfigUnits.parse(configs));
+        .withConfigs(ConfigEdits.parse(console, configs));
   }
 
   private static int atLeastOne(String flag, @Nullable Integer value) {

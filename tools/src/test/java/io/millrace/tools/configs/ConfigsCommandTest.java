@@ -119,12 +119,12 @@ class ConfigsCommandTest {
     run("topics create typos");
     run("groups reset-offsets shipping -t typos --to-earliest --execute");
 
-    assertThat(refusal("--topic typos --delete-config retension.ms"))
+    assertThat(node.run("configs alter --topic typos --delete-config retension.ms").err())
         .contains("Did you mean retention.ms?");
-    assertThat(refusal("--broker-defaults --delete-config log.retension.ms"))
+    assertThat(node.run("configs alter --broker-defaults --delete-config log.retension.ms").err())
         .contains("Did you mean log.retention.ms?");
     Ended described = node.run("configs describe --topic typos segment.ms retension.ms");
-    assertThat(described.code()).isOne();
+    assertThat(described.code()).isZero();
     assertThat(described.out()).contains("segment.ms");
     assertThat(described.err()).contains("Did you mean retention.ms?");
     Await.eventually(

@@ -55,7 +55,7 @@ class ReassignCommandTest {
       value = {
         "unknown | 1 | 1,22 | broker 22 is not registered",
         "twice | 1 | 3,3 | broker 3 is named more than once",
-        "beyond | 2 | 1,2 | only the partitions 0 to 1",
+        "beyond | 2 | 1,2 | has only 2 partitions",
         "policy | 1 | 1 | topic.policy.min.replication.factor is 2"
       })
   void planWithOneMistake_movesNothing(String topic, int partition, String brokers, String message)
@@ -95,8 +95,12 @@ class ReassignCommandTest {
     assertThat(run(lower)).contains("is 2 already");
     assertThat(refusal(lower + " --save-undo " + undo)).contains("undo.json exists");
 
-    run("reassign apply " + undo);
+    Path redo = directory.resolve("redo.json");
+    assertThat(run("reassign apply " + undo + " --save-undo " + redo))
+        .contains("redo.json --lower");
     awaitReplicas("orders", before);
+    run("reassign apply " + redo + " --lower");
+    awaitReplicas("orders", "1:2,2:3,3:1");
   }
 
   @Test
