@@ -11,6 +11,7 @@ import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.follower.FetcherConfig;
 import io.millrace.replication.follower.ReplicaFetcher;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -34,7 +35,7 @@ final class FetcherPool {
   private final ReplicationThrottle throttle;
   private final ClientActivity clients;
   private final Clock clock;
-  private final Map<Source, ReplicaFetcher> fetchers = new HashMap<>();
+  private final Map<Source, ReplicaFetcher> fetchers = new LinkedHashMap<>();
   private final Map<TopicPartitionId, Assignment> assignments = new HashMap<>();
 
   /** How many targets each fetcher has. */

@@ -1,7 +1,9 @@
 package io.millrace.metadata.image;
 
 import io.millrace.protocol.Uuid;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -31,7 +33,8 @@ public record MetadataDelta(
     deletedTopics = List.copyOf(deletedTopics);
     partitions = List.copyOf(partitions);
     brokers = Set.copyOf(brokers);
-    configs = Set.copyOf(configs);
+    // Set.copyOf has another order in each JVM, so a simulation would not repeat its seed.
+    configs = Collections.unmodifiableSet(new LinkedHashSet<>(configs));
   }
 
   /**
