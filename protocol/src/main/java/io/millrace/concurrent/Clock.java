@@ -41,6 +41,12 @@ public interface Clock {
     return latestMillis();
   }
 
+  /** Whether the cluster has other brokers, and this clock has not been compared with any. */
+  @Internal
+  default boolean awaitsComparison() {
+    return false;
+  }
+
   /** The machine's clock. */
   static Clock system() {
     return SystemClock.INSTANCE;

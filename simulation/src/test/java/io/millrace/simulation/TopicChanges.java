@@ -134,11 +134,9 @@ final class TopicChanges {
     if (graceMs < LONG_MS) {
       model.askedToPurge(topic.id());
     }
-    var grace = new GracePeriod(broker.node.clock().graceStartMillis(), graceMs, false);
-    if (grace.startMs() < cluster.time().wallMillis() - LONG_MS
-        && broker.node.clock().earliestMillis() == 0) {
+    var grace = GracePeriod.startingNow(broker.node.clock(), graceMs, false);
+    if (grace.startMs() < cluster.time().wallMillis() - LONG_MS) {
       cluster.reach("deletion dated by a slow clock");
-      excuseIfABrokerStarts(topic.id());
     }
     cluster
         .ask(new DeleteTopics(List.of(TopicRef.of(topic.id())), grace))
@@ -148,18 +146,6 @@ final class TopicChanges {
                 create(topic.name());
               }
             });
-  }
-
-  /**
-   * A limit in docs/reference/deletion.md: only a broker that sees a deletion happen can doubt its
-   * date.
-   */
-  private void excuseIfABrokerStarts(Uuid topicId) {
-    if (life.machines.stream().allMatch(Machine::isServing)) {
-      cluster.clientLoop().schedule(() -> excuseIfABrokerStarts(topicId), 10 * MILLI);
-    } else {
-      model.askedToPurge(topicId);
-    }
   }
 
   /** Deletes a topic and creates another with its name. */

@@ -242,7 +242,12 @@ final class RecoveredTopics {
         MetadataChange.put(
             new DeletedTopicRecord(
                 new DeletedTopicImage(
-                    topic, deleted.configs(), directories, deleted.deletedMs(), graceMs))));
+                    topic,
+                    deleted.configs(),
+                    directories,
+                    deleted.deletedMs(),
+                    graceMs,
+                    deleted.dateUnconfirmed()))));
     changes.add(RecoveryNotes.choose(old.id(), choices.stream().map(Choice::end).toList()));
     deletedPartitions += choices.size();
   }

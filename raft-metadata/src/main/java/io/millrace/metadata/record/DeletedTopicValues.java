@@ -22,7 +22,8 @@ final class DeletedTopicValues {
         DeletedTopicValue.newBuilder()
             .setName(deleted.topic().name())
             .setDeletedMs(deleted.deletedMs())
-            .setGraceMs(deleted.graceMs());
+            .setGraceMs(deleted.graceMs())
+            .setDateUnconfirmed(deleted.dateUnconfirmed());
     deleted
         .topic()
         .partitions()
@@ -55,6 +56,7 @@ final class DeletedTopicValues {
         configs,
         directories,
         value.getDeletedMs(),
-        value.getGraceMs());
+        value.getGraceMs(),
+        value.getDateUnconfirmed());
   }
 }

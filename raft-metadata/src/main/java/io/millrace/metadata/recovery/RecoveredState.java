@@ -115,7 +115,8 @@ public record RecoveredState(
             deleted.configs(),
             deleted.directories(),
             Math.max(wallMillis, deleted.deletedMs()), // this machine's clock may be behind
-            Math.max(deleted.graceMs(), GRACE_OF_DELETED_TOPICS.toMillis())));
+            Math.max(deleted.graceMs(), GRACE_OF_DELETED_TOPICS.toMillis()),
+            /* dateUnconfirmed= */ true));
   }
 
   private PartitionImage leaderless(PartitionImage old) {

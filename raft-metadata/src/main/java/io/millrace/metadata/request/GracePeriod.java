@@ -1,5 +1,7 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeletedTopicImage;
@@ -21,9 +23,23 @@ import java.util.Map;
  * @param startMs the time of the deletion
  * @param millis its length
  * @param isDefault whether the topic's own {@code file.delete.delay.ms} replaces that length
+ * @param dateUnconfirmed see {@link DeletedTopicImage#dateUnconfirmed}
  */
-public record GracePeriod(long startMs, long millis, boolean isDefault) {
+public record GracePeriod(
+    long startMs, long millis, boolean isDefault, @Internal boolean dateUnconfirmed) {
   private static final String FILE_DELAY = "file.delete.delay.ms";
+
+  public GracePeriod(long startMs, long millis, boolean isDefault) {
+    this(startMs, millis, isDefault, false);
+  }
+
+  /** The grace period of a topic that is deleted now. */
+  @Internal
+  public static GracePeriod startingNow(Clock clock, long millis, boolean isDefault) {
+    // In the other order, a comparison between the two calls would confirm a wrong date.
+    boolean unconfirmed = clock.awaitsComparison();
+    return new GracePeriod(clock.graceStartMillis(), millis, isDefault, unconfirmed);
+  }
 
   /** The changes that keep a topic which is being deleted; none if it cannot be undeleted. */
   List<MetadataChange> begin(TopicImage topic, MetadataImage image, DecisionContext context) {
@@ -47,7 +63,9 @@ public record GracePeriod(long startMs, long millis, boolean isDefault) {
         }
       }
     }
-    var deleted = new DeletedTopicImage(topic, configs, directories, startMs, lengthFor(configs));
+    var deleted =
+        new DeletedTopicImage(
+            topic, configs, directories, startMs, lengthFor(configs), dateUnconfirmed);
     return MetadataChange.put(new MetadataRecord.DeletedTopicRecord(deleted));
   }
 

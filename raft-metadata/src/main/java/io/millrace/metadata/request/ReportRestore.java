@@ -84,7 +84,8 @@ public record ReportRestore(
                 deleted.configs(),
                 directories,
                 deleted.deletedMs(),
-                deleted.graceMs());
+                deleted.graceMs(),
+                deleted.dateUnconfirmed());
         changes.add(MetadataChange.put(new DeletedTopicRecord(without)));
       }
     }

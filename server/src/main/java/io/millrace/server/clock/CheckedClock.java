@@ -69,6 +69,7 @@ public final class CheckedClock implements Clock {
   private volatile long confirmedOffset = UNKNOWN;
   private volatile long latestOffset;
   private volatile long graceOffset;
+  private volatile boolean compared;
   private volatile BooleanSupplier alone = () -> true;
   private volatile @Nullable String doubt;
 
@@ -125,6 +126,12 @@ public final class CheckedClock implements Clock {
   @Override
   public long graceStartMillis() {
     return wallOrLater(graceOffset);
+  }
+
+  @Override
+  @Internal
+  public boolean awaitsComparison() {
+    return !compared && !alone.getAsBoolean();
   }
 
   private long wallOrLater(long offset) {
@@ -251,6 +258,7 @@ public final class CheckedClock implements Clock {
     }
     holdGap(elapsedMs, holdMs);
     publish(support, isAlone);
+    compared = !peers.isEmpty();
   }
 
   /**

@@ -32,7 +32,8 @@ public final class PurgeRule {
 
   /**
    * Between which two looks of this broker a deletion appeared. That bounds its age on both sides,
-   * whatever the clock that dated it.
+   * whatever the clock that dated it. A deletion from before the first look has no upper bound, so
+   * a date counts only if it is confirmed.
    *
    * @param absentNanos null if the deletion was there at the first look
    */
@@ -41,7 +42,7 @@ public final class PurgeRule {
       long graceMs = deleted.graceMs();
       boolean mayBeOver =
           absentNanos == null || TimeUnit.NANOSECONDS.toMillis(nowNanos - absentNanos) >= graceMs;
-      return (mayBeOver && nowMs >= deleted.purgeMs())
+      return (mayBeOver && !deleted.dateUnconfirmed() && nowMs >= deleted.purgeMs())
           || TimeUnit.NANOSECONDS.toMillis(nowNanos - presentNanos) >= graceMs;
     }
   }

@@ -103,8 +103,7 @@ final class RestorePlan {
 
   /** A new grace period for the deleted topics. */
   GracePeriod grace() {
-    return new GracePeriod(
-        clock.latestMillis(), RecoveredState.GRACE_OF_DELETED_TOPICS.toMillis(), false);
+    return GracePeriod.startingNow(clock, RecoveredState.GRACE_OF_DELETED_TOPICS.toMillis(), false);
   }
 
   /** Above all producer ids that the lost cluster has used. */

@@ -265,6 +265,19 @@ class CheckedClockTest {
   }
 
   @Test
+  void brokerOfSeveral_awaitsAComparisonAfterEachStart() {
+    assertThat(clock.awaitsComparison()).isFalse();
+    hear(2, 0);
+    assertThat(clock.awaitsComparison()).isTrue();
+    pass(0);
+    assertThat(clock.awaitsComparison()).isFalse();
+
+    restart(0);
+
+    assertThat(clock.awaitsComparison()).isTrue();
+  }
+
+  @Test
   void oneWrongPeer_isOutvotedByTwoBrokers_butNotByOne() {
     hear(2, 30);
     assertHolds("30 days behind");

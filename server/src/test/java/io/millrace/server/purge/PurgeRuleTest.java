@@ -61,6 +61,19 @@ class PurgeRuleTest {
   }
 
   @Test
+  void unconfirmedDate_getsItsWholeGracePeriodAfterARestart() {
+    TopicsImage topics =
+        TopicsImage.EMPTY.withDeleted(
+            new DeletedTopicImage(deleted(0, 1).topic(), Map.of(), Map.of(), 0, GRACE_MS, true));
+
+    assertThat(rule.due(topics)).isEmpty();
+    clock.advanceMillis(GRACE_MS - 1);
+    assertThat(rule.due(topics)).isEmpty();
+    clock.advanceMillis(1);
+    assertThat(rule.due(topics)).hasSize(1);
+  }
+
+  @Test
   void overTheLimit_theOldestGoFirst() {
     long now = clock.wallMillis();
     int half = PurgeRule.MAX_ENTRIES / 2;

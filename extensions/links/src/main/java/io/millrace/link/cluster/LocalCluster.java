@@ -135,10 +135,8 @@ public final class LocalCluster implements AutoCloseable {
     long set =
         new BrokerSettings(nodeId(), metadata::image, config().settings())
             .get(DynamicBrokerConfigs.DELETE_GRACE);
-    return new GracePeriod(
-        clock().graceStartMillis(),
-        set < 0 ? settings.logConfig("").fileDeleteDelayMs() : set,
-        set < 0);
+    return GracePeriod.startingNow(
+        clock(), set < 0 ? settings.logConfig("").fileDeleteDelayMs() : set, set < 0);
   }
 
   public <R extends ControllerResponse> CompletableFuture<R> submit(ControllerRequest<R> request) {

@@ -138,7 +138,7 @@ public final class DeletedTopicHandlers {
 
   /** Nobody has asked to erase the records of a replaced topic, so they do not expire. */
   static GracePeriod graceOfReplaced(Clock clock) {
-    return new GracePeriod(clock.graceStartMillis(), Long.MAX_VALUE, false);
+    return GracePeriod.startingNow(clock, Long.MAX_VALUE, false);
   }
 
   private @Nullable Result refusal(

@@ -24,6 +24,6 @@ final class GracePeriods {
   GracePeriod startingNow() {
     long set = broker.get(DynamicBrokerConfigs.DELETE_GRACE);
     long byDefault = topics.logConfig("").fileDeleteDelayMs(); // no topic has this name
-    return new GracePeriod(clock.graceStartMillis(), set < 0 ? byDefault : set, set < 0);
+    return GracePeriod.startingNow(clock, set < 0 ? byDefault : set, set < 0);
   }
 }
