@@ -122,6 +122,31 @@ class BestCopySimulationTest {
   }
 
   @Test
+  void lossThatAnOutdatedReplicaProves_waitsForTheOperator() throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 1, 2);
+          shortenTheFirstLogBelowTheSecond(incident);
+
+          assertThat(incident.state().lost()).isTrue();
+        });
+  }
+
+  @Test
+  void lossThatAnOutdatedReplicaProves_waitsForAnIntactReplica() throws IOException {
+    play(
+        incident -> {
+          incident.create(2, 1, 2, 3);
+          shortenTheFirstLogBelowTheSecond(incident);
+          assertThat(incident.state().hasLeader()).isFalse();
+
+          incident.start(3);
+
+          assertLeaderHas(incident, 10);
+        });
+  }
+
+  @Test
   void powerCutThatOneBrokerDoesNotSurvive_needsNoOperator_andSetsNothingAside()
       throws IOException {
     play(
@@ -217,6 +242,22 @@ class BestCopySimulationTest {
     incident.write(8);
     incident.stop(2);
     incident.stop(3);
+  }
+
+  /** Of ten records, broker 1 is left with two and broker 2 with six. Broker 3 stays down. */
+  private static void shortenTheFirstLogBelowTheSecond(Incident incident) {
+    incident.write(2);
+    Machine.Copy shorter = incident.snapshot(1);
+    incident.write(4);
+    incident.pass(1);
+    incident.stop(2);
+    incident.write(4);
+    incident.crash(1, 3);
+    incident.restoreUnnoticed(1, shorter);
+    incident.pass(3);
+    incident.start(2);
+    incident.start(1);
+    incident.pass(5);
   }
 
   private static void remove(Incident incident, int broker) {

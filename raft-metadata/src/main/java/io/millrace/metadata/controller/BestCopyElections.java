@@ -229,6 +229,17 @@ final class BestCopyElections {
       return state;
     }
     int best = BestCopyRule.choose(state, proposed, logs);
+    if (isClean && !state.isElectable(best)) {
+      // The better log may lack records too, so it can win only an unclean election.
+      LOG.warn(
+          "Not electing a replica that has lost committed records, partition={}-{} broker={} logs={}",
+          topic.name(),
+          state.partition(),
+          proposed,
+          logs);
+      hasNews = true;
+      return LeaderElector.withoutOutdatedCopy(state, proposed, id -> false);
+    }
     if (!state.isElectable(best)) {
       LOG.warn(
           "Electing the best copy, which may lack records, partition={}-{} leader={} logs={}",

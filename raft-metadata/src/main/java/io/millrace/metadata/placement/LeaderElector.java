@@ -80,7 +80,9 @@ public final class LeaderElector {
    * The state after the log of a broker has gone back in time. The old log may still be the best
    * copy.
    */
-  static PartitionImage withoutOutdatedCopy(PartitionImage state, int broker, IntPredicate active) {
+  @Internal
+  public static PartitionImage withoutOutdatedCopy(
+      PartitionImage state, int broker, IntPredicate active) {
     if (hasLastCompleteCopy(state, broker)) {
       return state.asLost(state.isr());
     }

@@ -56,7 +56,7 @@ class BestCopyRuleTest {
   }
 
   @Test
-  void replicaOutsideTheIsr_winsACleanElectionOnlyWithCommittedRecords() {
+  void replicaOutsideTheIsr_isTheBestCopyOnlyWithMoreCommittedRecords() {
     Map<Integer, LogExtent> uncommitted = Map.of(1, log("10 1 0 10"), 2, log("20 1 0 10"));
     Map<Integer, LogExtent> committed = Map.of(1, log("10 1 0 10"), 2, log("20 1 0 11"));
 
