@@ -74,7 +74,8 @@ final class FileDamage {
     this.disk = random.nextInt(allDisks.disks().size());
     this.now = allDisks.disks().get(disk);
     this.older = older.disks().get(disk);
-    this.wasClean = wasClean;
+    // A full disk is offline, so a stop leaves its logs as a crash would.
+    this.wasClean = wasClean && now.logs().files().containsKey(LogDirectory.CLEAN_STOP_FILE);
   }
 
   void apply() {

@@ -64,7 +64,7 @@ final class Operator {
 
   /** The operator may have to repair some of these files by hand. */
   void remember(FileDamage damage) {
-    damages.add(damage);
+    damages.add(0, damage); // a file that was damaged twice is repaired in the reverse order
   }
 
   void repairAndCheck() {

@@ -183,7 +183,9 @@ final class Pipeline implements Workload {
       cluster.ask(
           new AlterConfigs(
               List.of(new AlterConfigs.ResourceChange(queue, settings, false)), false));
-      cluster.ask(new CreateTopics(wanted, false));
+      // A late attempt must not take the name of a topic that a fault has deleted meanwhile.
+      cluster.askUnless(
+          () -> ids.keySet().stream().anyMatch(this::isDeleted), new CreateTopics(wanted, false));
       cluster.time().runFor(200 * MILLI);
     }
     throw new AssertionError("the topics of the application were not created");

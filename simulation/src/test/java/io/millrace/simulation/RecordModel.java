@@ -287,6 +287,14 @@ final class RecordModel {
     }
   }
 
+  /** A new leader can acknowledge a record before {@link #observe} gets its election. */
+  void writesTo(Place place, int leader, int leaderEpoch) {
+    PartitionImage known = previous.topics().partition(place.topicId(), place.partition());
+    if (known != null && leaderEpoch > known.leaderEpoch()) {
+      observeLeader(place, leader, previous);
+    }
+  }
+
   private void observeLeader(Place place, int leader, MetadataImage image) {
     Partition partition = partition(place);
     if (leader != partition.leader

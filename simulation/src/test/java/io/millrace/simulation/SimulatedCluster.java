@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -151,6 +152,11 @@ final class SimulatedCluster implements AutoCloseable {
   /** Sends an administrator's request once. The request or the response may be lost. */
   <R extends ControllerResponse> CompletableFuture<R> ask(ControllerRequest<R> request) {
     return quorum.ask(ADMINISTRATOR, request);
+  }
+
+  /** The same, but the request is also lost if it is obsolete when it arrives. */
+  void askUnless(BooleanSupplier isObsolete, ControllerRequest<?> request) {
+    quorum.ask(ADMINISTRATOR, request, isObsolete);
   }
 
   EventLoop clientLoop() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Three real controllers on a stub of the quorum, with lossy connections from the brokers. */
@@ -155,6 +156,14 @@ final class SimulatedQuorumSide {
   }
 
   <R extends ControllerResponse> CompletableFuture<R> ask(Life life, ControllerRequest<R> request) {
+    return ask(life, request, () -> false);
+  }
+
+  /**
+   * @param isObsolete whether the network drops the request at its arrival
+   */
+  <R extends ControllerResponse> CompletableFuture<R> ask(
+      Life life, ControllerRequest<R> request, BooleanSupplier isObsolete) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     int to =
         (foul && random.nextInt(10) == 0) || quorum.leader() < 0
@@ -165,23 +174,27 @@ final class SimulatedQuorumSide {
     if (!lost() && !(wasReplaced && life.seen.isMissingFrom(log(to).view()))) {
       // A message may still arrive after its sender timed out or died.
       network.schedule(
-          () ->
-              controller
-                  .handle(request, life.node, "a test")
-                  .whenComplete(
-                      (reply, failure) ->
-                          network.schedule(
-                              () -> {
-                                if (!life.alive || lost()) {
-                                  return;
-                                }
-                                if (failure == null) {
-                                  answer.complete(reply.response());
-                                } else {
-                                  answer.completeExceptionally(failure);
-                                }
-                              },
-                              delay())),
+          () -> {
+            if (isObsolete.getAsBoolean()) {
+              return;
+            }
+            controller
+                .handle(request, life.node, "a test")
+                .whenComplete(
+                    (reply, failure) ->
+                        network.schedule(
+                            () -> {
+                              if (!life.alive || lost()) {
+                                return;
+                              }
+                              if (failure == null) {
+                                answer.complete(reply.response());
+                              } else {
+                                answer.completeExceptionally(failure);
+                              }
+                            },
+                            delay()));
+          },
           delay());
     }
     network.schedule(

@@ -129,6 +129,7 @@ final class Writers {
 
   private void append(
       ReplicatedPartition leader, RecordBatchBuilder batch, Item item, Runnable acknowledged) {
+    model.writesTo(placeOf(leader), leader.role().leaderId(), leader.role().leaderEpoch());
     byte[] key = item.key().getBytes(StandardCharsets.UTF_8);
     batch.append(
         cluster.time().wallMillis(), key, item.isTombstone() ? null : new byte[random.nextInt(60)]);
