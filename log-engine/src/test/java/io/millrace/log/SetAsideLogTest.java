@@ -237,6 +237,22 @@ class SetAsideLogTest {
   }
 
   @Test
+  void damageThatAnUndeleteFinds_isNotForgottenInACrash() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    List.of("a", "b", "c").forEach(fixture::append);
+    keep(fixture);
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+    fixture.disk.cut(setAsideDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
+    assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
+
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+  }
+
+  @Test
   void supersededLog_isNotReopenedForItsPartition_butUnderItsNewId() {
     LogFixture fixture = written();
     fixture.manager.setAside(ID);

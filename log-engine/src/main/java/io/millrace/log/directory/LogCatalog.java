@@ -639,7 +639,9 @@ final class LogCatalog {
     try {
       OffsetsCheckpoint.Entry known = setAsideLogs.entryOf(aside, id);
       checkpointer.remember(known);
-      if (known.logStart() > 0) { // or a crash would bring back the records before it
+      // The rename drops these offsets. Without them, a start after a crash would bring back the
+      // records before the log start, and take damage for an incomplete write.
+      if (known.logStart() > 0 || known.recoveryPoint() > 0) {
         checkpointer.writeEntry(known);
       }
       setAsideLogs.moveBack(aside, id);
