@@ -6,6 +6,7 @@ import io.millrace.api.Internal;
 import io.millrace.client.Admin;
 import io.millrace.client.TopicListing;
 import io.millrace.config.Spelling;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,6 +43,16 @@ public final class TopicPattern {
           "--pattern cannot be combined with topic names; put the pattern in quotes");
     }
     compile(expression);
+  }
+
+  /** Kafka's tool takes a pattern in place of a name, so its users try the same here. */
+  public static void warnOfWildcards(Console console, Collection<String> names) {
+    for (String name : names) {
+      if (name.contains("*")) {
+        console.err().println("millrace: warning: '" + name + "' is read as one topic name");
+        console.err().println("  To match several topics, use --pattern. " + SYNTAX);
+      }
+    }
   }
 
   /** Without a pattern, every name matches. */

@@ -156,6 +156,12 @@ public final class UsageReporter implements IParameterExceptionHandler {
     if (argument.startsWith("--broker-list")) {
       return List.of(didYouMean(List.of("--bootstrap-server")));
     }
+    if (path.equals("millrace topics alter")
+        && argument.matches("(-r|--replication-factor)(=.*)?")) {
+      return List.of(
+          "To add replicas: millrace reassign apply --topic NAME --replication-factor N",
+          "To remove replicas, add --lower to that command.");
+    }
     if (command.getCommandName().equals("queue") && Set.of("remove", "rm").contains(argument)) {
       return List.of(
           "To delete a queue and its topic: millrace queue delete NAME",

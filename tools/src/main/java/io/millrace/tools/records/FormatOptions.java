@@ -79,7 +79,8 @@ final class FormatOptions {
       return DataFormat.named(name, message, files);
     } catch (IllegalArgumentException e) {
       String option = name.equalsIgnoreCase(DataFormat.PROTOBUF) ? "message" : "format";
-      throw CommandFailure.usage("--" + part + "-" + option + ": " + e.getMessage());
+      String advice = name.equalsIgnoreCase("avro") ? "; for Avro, use --decode instead" : "";
+      throw CommandFailure.usage("--" + part + "-" + option + ": " + e.getMessage() + advice);
     }
   }
 

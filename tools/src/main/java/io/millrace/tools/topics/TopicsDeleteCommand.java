@@ -58,6 +58,7 @@ final class TopicsDeleteCommand implements Callable<Integer> {
   public Integer call() {
     pattern.check(!topicArguments.names().isEmpty());
     List<String> named = pattern.isGiven() ? List.of() : topicArguments.required();
+    TopicPattern.warnOfWildcards(console, named);
     try (Admin admin = cluster.admin()) {
       // The pattern is resolved once, so a topic that appears during the question is not deleted.
       List<String> topics = pattern.isGiven() ? matching(admin) : named;
@@ -98,11 +99,14 @@ final class TopicsDeleteCommand implements Callable<Integer> {
           "delete topic %s with all records in its %s. After the grace period, that cannot be undone"
               .formatted(topic, Phrases.count(partitions, "partition")));
     } catch (MillraceException e) {
-      if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      // A deletion treats an invalid name as a missing topic, so the preview must too.
+      if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          && e.error() != ErrorCode.INVALID_TOPIC_EXCEPTION) {
         throw e;
       }
       if (!ifExists) {
-        throw new MillraceException(e.error(), "topic " + topic + " does not exist");
+        throw new MillraceException(
+            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "topic " + topic + " does not exist");
       }
       return List.of();
     }

@@ -80,6 +80,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
   public Integer call() {
     List<String> names = topics.names();
     pattern.check(!names.isEmpty());
+    TopicPattern.warnOfWildcards(console, names);
     try (Admin admin = cluster.admin()) {
       List<TopicDescription> wanted =
           pattern.isGiven()

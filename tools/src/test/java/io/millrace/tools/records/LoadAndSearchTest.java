@@ -124,6 +124,7 @@ class LoadAndSearchTest {
     assertThat(node.run("consume binary -e --field a=1 --value-format long").err())
         .contains("stays raw: the data has 4 bytes", "need --decode or --proto");
     assertThat(node.run("consume binary --value-format lng").err()).contains("int, long, double");
+    assertThat(node.run("consume binary --value-format avro").err()).contains("use --decode");
     assertThat(node.run("consume binary --value-message Order").err()).contains("needs --proto");
   }
 

@@ -69,6 +69,20 @@ class TopicsCommandTest {
   }
 
   @Test
+  void patternInPlaceOfAName_pointsToTheOption_alsoInADryRun() {
+    assertThat(refusal("topics delete logs-*")).contains("does not exist", "use --pattern");
+    assertThat(run("topics delete logs-* --if-exists --dry-run")).contains("use --pattern");
+    assertThat(run("topics delete logs-* --if-exists")).contains("use --pattern");
+    assertThat(node.run("topics describe logs-.*").err()).contains("use --pattern");
+  }
+
+  @Test
+  void alter_withAReplicationFactor_pointsToReassign() {
+    assertThat(node.run("topics alter orders --replication-factor 2").err())
+        .contains("reassign apply --topic NAME --replication-factor N", "--lower");
+  }
+
+  @Test
   void internalTopics_matchNoPattern_andAreRefusedByDryRuns() {
     run("topics create read");
     run("groups reset-offsets readers -t read --to-earliest --execute");
