@@ -265,7 +265,7 @@ final class LeadersElectCommand implements Callable<Integer> {
   private @Nullable String obstacle(PartitionDescription state) {
     if (kind.unclean) {
       return state.offlineReplicas().containsAll(state.replicas())
-          ? "no replica of " + state.replicas() + " is alive"
+          ? "the replicas on brokers " + state.replicas() + " are down"
           : null;
     }
     int preferred = state.replicas().get(0);
