@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-
 import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;

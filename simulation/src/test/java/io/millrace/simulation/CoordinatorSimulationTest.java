@@ -1,6 +1,5 @@
 package io.millrace.simulation;
 
-
 import io.millrace.testing.Seeds;
 import java.util.List;
 import java.util.Map;
