@@ -11,11 +11,22 @@ changed_since() {
 find_base() {
   base=$(cat .ci/last-full-run) || true
   if ! git merge-base --is-ancestor "$base" HEAD 2>/dev/null; then
-    echo "== checking everything, because '$base' from .ci/last-full-run is not in the history of this commit"
+    echo "== running all tests, because '$base' from .ci/last-full-run is not in the history of this commit"
     base=
-  elif changed_since "$base" pom.xml .mvn .ci ':!.ci/last-full-run'; then
-    echo "== checking everything, because the build or CI has changed since ${base:0:8}"
+  elif changed_since "$base" pom.xml .mvn .ci ':!.ci/last-full-*'; then
+    echo "== running all tests, because the build or CI has changed since ${base:0:8}"
     base=
+  fi
+}
+
+# Prints the commit since which files must be linted, or nothing if all must be. Unlike the tests, the linter depends on
+# only a few lines of the build.
+lint_base() {
+  local linted
+  linted=$(cat .ci/last-full-lint) || true
+  if git merge-base --is-ancestor "$linted" HEAD 2>/dev/null && ! changed_since "$linted" .ci/Lint.java &&
+    [ -z "$(git diff --name-only -G'ErrorProne|errorprone|google-java-format' "$linted" -- pom.xml)" ]; then
+    echo "$linted"
   fi
 }
 
