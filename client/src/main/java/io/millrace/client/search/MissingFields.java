@@ -43,7 +43,7 @@ public final class MissingFields {
       json.nextToken();
       collect(json, "");
     } catch (IOException notJson) {
-      // A search also sees only the fields before the mistake.
+      // The fields before the invalid JSON still count, because a search can match them.
     }
   }
 
