@@ -642,8 +642,12 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   }
 
   private void onMaintenance(Runnable task) {
+    onMaintenance(task, 0);
+  }
+
+  private void onMaintenance(Runnable task, long afterMillis) {
     if (!stopping.get()) {
-      maintenance.execute(reporting(task));
+      untilClosed(task, afterMillis);
     }
   }
 
@@ -651,16 +655,18 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
    * Runs tasks also while leadership is transferred, because the controller must learn of its end.
    */
   private void untilClosed(Runnable task) {
-    try {
-      maintenance.execute(reporting(task));
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("The quorum is closed, node={}", config.nodeId());
-    }
+    untilClosed(task, 0);
   }
 
-  private void onMaintenance(Runnable task, long afterMillis) {
-    if (!stopping.get()) {
-      maintenance.schedule(reporting(task), afterMillis, TimeUnit.MILLISECONDS);
+  /**
+   * Never throws, because a stop can begin at any moment. After an exception during a close, the
+   * applier of Ratis would never end, and neither would the close.
+   */
+  private void untilClosed(Runnable task, long afterMillis) {
+    try {
+      schedule(task, afterMillis);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("The quorum is closed, node={}", config.nodeId());
     }
   }
 

@@ -158,7 +158,7 @@ class FailedVoterWritesTest {
       try {
         new VoterScript(peers, home).check(cut.promises);
       } catch (Exception | AssertionError e) {
-        broken.add(cut + " with " + files + ": " + e);
+        broken.add(e + " after " + cut + " with " + files);
       }
       FailingFiles.reset();
     }
