@@ -181,32 +181,29 @@ final class BrokerRuntime {
             report -> metadata.send(report, TimeUnit.SECONDS.toNanos(2)),
             timers);
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
-    this.dispatcher =
-        Handlers.create(
+    var handlers =
+        new Handlers(
             node,
             BudgetedMetadata.start(metadata, budgets.of(HeapShare.METADATA), timers),
-            registry,
-            access,
-            logs,
-            settings,
-            groups.coordinator(),
-            shares,
-            producerIds,
-            transactions.coordinator(),
-            new TransactionQuestions(brokers),
-            budgets,
-            new ViewContext(
-                nodeId,
-                config.groups().rules().share().maxSessions(),
-                metadata::image,
-                shares.partitions(),
-                RequestContext::permissions,
-                new QueueRegistrations(brokers)::register,
-                timers,
-                clock),
-            node.links().topics(),
-            clock,
-            random);
+            new Handlers.Storage(registry, logs, settings),
+            new Handlers.Coordinators(
+                groups.coordinator(),
+                shares,
+                producerIds,
+                transactions.coordinator(),
+                new TransactionQuestions(brokers)),
+            budgets);
+    var views =
+        new ViewContext(
+            nodeId,
+            config.groups().rules().share().maxSessions(),
+            metadata::image,
+            shares.partitions(),
+            RequestContext::permissions,
+            new QueueRegistrations(brokers)::register,
+            timers,
+            clock);
+    this.dispatcher = handlers.create(access, views, random);
     dispatcher.add(
         List.of(Probes.route(peers::ownDisk), node.reports().route(), Delegation.route()));
     dispatcher.add(SchemaRoutes.of(registry, metadata::image, clock));

@@ -27,13 +27,11 @@ import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
 import io.millrace.server.handler.record.ShareRecordRoutes;
 import io.millrace.server.handler.shareadmin.ShareAdminRoutes;
-import io.millrace.server.handler.topic.LinkedTopics;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
 import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.handler.view.ViewRoutes;
-import io.millrace.server.health.NodeFindings;
 import io.millrace.server.hosting.ShareService;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
@@ -43,80 +41,122 @@ import java.util.SplittableRandom;
 
 /** The request handlers of a broker. Clients see exactly these APIs. */
 final class Handlers {
-  private Handlers() {}
+
+  /** The partitions that this broker stores. */
+  record Storage(PartitionRegistry registry, LogManager logs, TopicSettings settings) {}
 
   /**
-   * Creates all handlers.
+   * The coordinators that this broker hosts.
    *
-   * @param groups this broker's group coordinator
-   * @param transactions this broker's transaction coordinator
-   * @param guard asks the coordinators of all brokers
-   * @param random creates the ids of fetch sessions
+   * @param guard asks the transaction coordinators of all brokers
    */
-  static GuardedDispatcher create(
-      NodeContext node,
-      MetadataClient metadata,
-      PartitionRegistry registry,
-      AccessControl access,
-      LogManager logs,
-      TopicSettings settings,
+  record Coordinators(
       GroupCoordinator groups,
       ShareService shares,
       ProducerIds producerIds,
       TransactionCoordinator transactions,
-      TransactionGuard guard,
-      HeapBudgets budgets,
-      ViewContext views,
-      LinkedTopics linked,
-      Clock clock,
-      SplittableRandom random) {
+      TransactionGuard guard) {}
+
+  private final NodeContext node;
+  private final MetadataClient metadata;
+  private final Storage storage;
+  private final Coordinators coordinators;
+  private final HeapBudgets budgets;
+
+  Handlers(
+      NodeContext node,
+      MetadataClient metadata,
+      Storage storage,
+      Coordinators coordinators,
+      HeapBudgets budgets) {
+    this.node = node;
+    this.metadata = metadata;
+    this.storage = storage;
+    this.coordinators = coordinators;
+    this.budgets = budgets;
+  }
+
+  /**
+   * Creates all handlers.
+   *
+   * @param random creates the ids of fetch sessions
+   */
+  GuardedDispatcher create(AccessControl access, ViewContext views, SplittableRandom random) {
     NodeConfig config = node.config();
-    NodeFindings health = node.health();
-    ControllerCalls controller = new ControllerCalls(metadata);
     var dispatcher =
         new GuardedDispatcher(new Guards(config.acls().enabled(), access, metadata::image));
-    var streamsTopics = new StreamsTopicCreator(metadata, config.topics(), clock, linked);
-    health.add("the topics of Streams applications", streamsTopics::report);
-    var misdirected = new MisdirectedClients(config.quorum().nodeId(), metadata::image, clock);
-    health.add("clients that stay with a follower", misdirected::report);
+    List<Route<?>> routes = coordinatorRoutes();
+    var misdirected =
+        new MisdirectedClients(config.quorum().nodeId(), metadata::image, node.clock());
+    node.health().add("clients that stay with a follower", misdirected::report);
+    routes.addAll(recordRoutes(misdirected, random));
+    routes.addAll(adminRoutes(dispatcher));
+    routes.replaceAll(new ViewRoutes(dispatcher, views, misdirected)::addTo);
+    routes.replaceAll(misdirected::addTo);
+    dispatcher.add(routes);
+    return dispatcher;
+  }
+
+  private List<Route<?>> recordRoutes(MisdirectedClients misdirected, SplittableRandom random) {
+    return RecordRoutes.of(
+        node.config().network(),
+        metadata,
+        storage.registry,
+        storage.settings,
+        node.clock(),
+        random,
+        new CoordinatorLinks(coordinators.guard, coordinators.groups::endTransaction),
+        budgets.of(HeapShare.FETCH_SESSIONS),
+        budgets.reads(),
+        misdirected,
+        node.metrics());
+  }
+
+  private List<Route<?>> coordinatorRoutes() {
+    GroupCoordinator groups = coordinators.groups;
+    ShareService shares = coordinators.shares;
+    var streamsTopics =
+        new StreamsTopicCreator(
+            metadata, node.config().topics(), node.clock(), node.links().topics());
+    node.health().add("the topics of Streams applications", streamsTopics::report);
     List<Route<?>> routes = new ArrayList<>();
-    routes.addAll(
-        RecordRoutes.of(
-            config.network(),
-            metadata,
-            registry,
-            settings,
-            clock,
-            random,
-            new CoordinatorLinks(guard, groups::endTransaction),
-            budgets.of(HeapShare.FETCH_SESSIONS),
-            budgets.reads(),
-            misdirected,
-            node.metrics()));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
-    routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock, linked));
     routes.addAll(GroupRoutes.of(groups, shares.leaders(), streamsTopics::create, metadata::image));
-    routes.addAll(LoginRoutes.of(config, metadata::image, controller, clock));
     routes.addAll(
         ShareAdminRoutes.of(groups, shares.leaders(), shares.partitions(), metadata::image));
-    routes.addAll(TransactionRoutes.of(producerIds, transactions, groups, guard, metadata::image));
+    routes.addAll(
+        TransactionRoutes.of(
+            coordinators.producerIds,
+            coordinators.transactions,
+            groups,
+            coordinators.guard,
+            metadata::image));
+    return routes;
+  }
+
+  private List<Route<?>> adminRoutes(GuardedDispatcher dispatcher) {
+    NodeConfig config = node.config();
+    Clock clock = node.clock();
+    ControllerCalls controller = new ControllerCalls(metadata);
+    List<Route<?>> routes = new ArrayList<>();
+    routes.addAll(
+        TopicRoutes.of(
+            config, metadata, controller, storage.registry::settled, clock, node.links().topics()));
+    routes.addAll(LoginRoutes.of(config, metadata::image, controller, clock));
     routes.addAll(
         ClusterRoutes.of(
             config.quorum().nodeId(),
             metadata,
-            logs,
-            registry,
+            storage.logs,
+            storage.registry,
             controller,
-            settings,
+            storage.settings,
             clock,
             dispatcher::routes));
     routes.addAll(MetadataStoreRoutes.of(metadata, controller));
     routes.add(DescribeMemoryHandler.route(budgets));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
     routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
-    routes.replaceAll(new ViewRoutes(dispatcher, views, misdirected)::addTo);
-    routes.replaceAll(misdirected::addTo);
-    dispatcher.add(routes);
-    return dispatcher;
+    return routes;
   }
 }
