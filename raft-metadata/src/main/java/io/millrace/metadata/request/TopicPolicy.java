@@ -106,7 +106,7 @@ public record TopicPolicy(
    */
   @Nullable ConfigRecord configForMove(ConfigsImage configs, String topic, int before, int after) {
     int kept = Math.min(minInSync, inSync(configs, topic, before));
-    return inSync(configs, topic, after) < Math.min(kept, after)
+    return configured(configs, topic, after) < kept
         ? new ConfigRecord(ConfigResource.topic(topic), CONFIG, Integer.toString(kept))
         : null;
   }
@@ -177,10 +177,13 @@ public record TopicPolicy(
 
   /** The number of copies that an acknowledged record is sure to have. */
   private int inSync(ConfigsImage configs, String topic, int replicas) {
+    return Math.min(replicas, configured(configs, topic, replicas));
+  }
+
+  private int configured(ConfigsImage configs, String topic, int replicas) {
     String own = configs.get(ConfigResource.topic(topic), CONFIG);
     String value = own != null ? own : configs.get(ConfigResource.BROKER_DEFAULT, CONFIG);
-    return Math.min(
-        replicas, value != null ? number(value) : defaultMinInSync.applyAsInt(replicas));
+    return value != null ? number(value) : defaultMinInSync.applyAsInt(replicas);
   }
 
   private static ConfigsImage with(

@@ -145,6 +145,16 @@ class TopicPolicyTest {
   }
 
   @Test
+  void repairToOneReplica_keepsMinInSyncForLaterReplicas() {
+    existing(3, Map.of());
+    image = Images.fenced(Images.fenced(image, 3), 2);
+
+    assertOk(move(Change.move("t", 0, List.of(1))));
+
+    assertThat(image.configs().get(TOPIC, KEY)).isEqualTo("2");
+  }
+
+  @Test
   void moveWithoutAPolicy_setsNoConfig() {
     policy = policy(1, 1);
     existing(3, Map.of());
