@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.workload.BusiestThreads;
 import io.millrace.bench.workload.CleanRestart;
 import io.millrace.bench.workload.ColdRead;
 import io.millrace.bench.workload.Commits;
@@ -43,6 +44,7 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           new Scenario("latency-rf1", 1, new Latency()),
           new Scenario("start", 1, new FirstStart()),
           new Scenario("restart-3000", 1, new CleanRestart(3000)),
+          new Scenario("fetch-32-processors", 2, new BusiestThreads()),
           new Scenario("idle", 3, new Idle()),
           new Scenario("keyed", 3, Flow.KEYED),
           new Scenario("keyed-flush", 3, Flow.KEYED.with(Trait.FLUSH)),

@@ -99,6 +99,17 @@ public final class DynamicBrokerConfigs {
           .usable(1L, Long.MAX_VALUE);
 
   @Internal
+  public static final ConfigKey<Integer> REPLICA_FETCHERS =
+      ConfigKey.integer(
+              "num.replica.fetchers",
+              ThreadCounts.ofThisProcess().fetchersPerLeader(),
+              0,
+              Integer.MAX_VALUE,
+              "Fetchers that copy from each leader, as far as the memory allows. They run on the"
+                  + " network threads. By default, one for every four processors, at most 8.")
+          .usable(1, 32);
+
+  @Internal
   public static final ConfigKey<Integer> REPLICA_FETCH_MAX =
       ConfigKey.integer(
               "replica.fetch.max.bytes",
@@ -242,6 +253,7 @@ public final class DynamicBrokerConfigs {
           ConnectionKeys.OVERRIDES,
           ConnectionKeys.CREATION_RATE,
           PRODUCER_EXPIRATION_MS,
+          REPLICA_FETCHERS,
           REPLICA_FETCH_BACKOFF,
           REPLICA_FETCH_MAX,
           REPLICA_FETCH_RESPONSE_MAX,

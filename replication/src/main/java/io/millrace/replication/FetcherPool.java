@@ -3,8 +3,10 @@ package io.millrace.replication;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.replication.FetcherPlacement.Slot;
 import io.millrace.replication.follower.CopyLimit;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
@@ -17,29 +19,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The fetchers of this broker: for each leader that it follows, one for each purpose. Those that
- * copy replicas that are far behind get much more with each fetch, and would otherwise delay the
- * records that producers are waiting for.
+ * The fetchers of this broker: for each leader that it follows, separate ones for each purpose.
+ * Those that copy replicas that are far behind get much more with each fetch, and would otherwise
+ * delay the records that producers are waiting for.
+ *
+ * <p>A leader has up to {@code num.replica.fetchers} fetchers to follow, and as many to catch up.
+ * Moves have a pace, which more fetchers would only have to share.
  */
 @ConfinedTo("the registry's loop")
 final class FetcherPool {
 
-  private record Source(int leaderId, Purpose purpose) {}
+  /** The settings that decide which fetchers can take a partition. */
+  private record Limits(int fetchers, int batchBytes) {
+    /** Without a choice of fetchers, the size of the batches decides nothing. */
+    static final Limits ONE_FETCHER = new Limits(1, 0);
+  }
 
-  private record Assignment(Source source, FetchTarget target) {}
+  private record Assignment(Slot slot, FetchTarget target, Limits limits) {}
 
   private final EventLoop loop;
   private final FetcherSource connections;
+  private final FetcherPlacement placement;
+  private final BrokerSettings settings;
+  private final PartitionConfigSource topicConfigs;
   private final FetcherConfig config;
   private final Supplier<MetadataImage> image;
   private final ReplicationThrottle throttle;
   private final ClientActivity clients;
   private final Clock clock;
-  private final Map<Source, ReplicaFetcher> fetchers = new LinkedHashMap<>();
+  private final Map<Slot, ReplicaFetcher> fetchers = new LinkedHashMap<>();
   private final Map<TopicPartitionId, Assignment> assignments = new HashMap<>();
-
-  /** How many targets each fetcher has. */
-  private final Map<Source, Integer> targets = new HashMap<>();
 
   /** How many fetchers there are for each purpose. Their loops read it. */
   private final Map<Purpose, Integer> counts = new ConcurrentHashMap<>();
@@ -47,6 +56,9 @@ final class FetcherPool {
   FetcherPool(ReplicaContext context, EventLoop loop, FetcherSource connections) {
     this.loop = loop;
     this.connections = connections;
+    this.placement = new FetcherPlacement(connections.responseMemoryBytes());
+    this.settings = new BrokerSettings(context.nodeId(), context.image(), Map.of());
+    this.topicConfigs = context.topicConfigs();
     this.throttle = context.followerThrottle();
     this.clients = context.clients();
     this.clock = context.clock();
@@ -67,27 +79,53 @@ final class FetcherPool {
   void assign(FetchTarget target) {
     assert loop.owns("assign");
     unassign(target.id());
-    Source source = new Source(target.leaderId(), target.purpose());
-    assignments.put(target.id(), new Assignment(source, target));
-    targets.merge(source, 1, Integer::sum);
-    fetchers.computeIfAbsent(source, this::start).add(target);
+    Limits limits = limitsOf(target);
+    Slot slot =
+        placement.add(
+            target.leaderId(),
+            target.purpose(),
+            limits.fetchers(),
+            target.id().topicId(),
+            limits.batchBytes());
+    assignments.put(target.id(), new Assignment(slot, target, limits));
+    fetchers.computeIfAbsent(slot, free -> start(free, limits.fetchers())).add(target);
   }
 
-  private ReplicaFetcher start(Source source) {
-    counts.merge(source.purpose(), 1, Integer::sum);
-    int leaderId = source.leaderId();
+  /** Whether a partition got its fetcher under settings that have changed since. */
+  boolean isOutdated(TopicPartitionId id) {
+    Assignment assignment = assignments.get(id);
+    return assignment != null && !assignment.limits().equals(limitsOf(assignment.target()));
+  }
+
+  private Limits limitsOf(FetchTarget target) {
+    int count =
+        switch (target.purpose()) {
+          case FOLLOW, CATCH_UP ->
+              settings.getOr(DynamicBrokerConfigs.REPLICA_FETCHERS, connections.fetchersAtStart());
+          case MOVE, URGENT_MOVE -> 1;
+        };
+    return count == 1
+        ? Limits.ONE_FETCHER
+        : new Limits(count, topicConfigs.logConfig(target.id().topic()).maxBatchBytes());
+  }
+
+  private ReplicaFetcher start(Slot slot, int fetchersOfLeader) {
+    counts.merge(slot.purpose(), 1, Integer::sum);
+    int leaderId = slot.leaderId();
     return new ReplicaFetcher(
         leaderId,
-        connections.loopFor(leaderId),
-        connections.connect(leaderId),
+        connections.loopFor(leaderId, slot.index()),
+        connections.connect(leaderId, slot.index()),
         new CurrentFetcherConfig(config, image),
-        limitFor(source.purpose()));
+        limitFor(slot.purpose(), fetchersOfLeader));
   }
 
-  private CopyLimit limitFor(Purpose purpose) {
+  private CopyLimit limitFor(Purpose purpose, int fetchersOfLeader) {
     return switch (purpose) {
       case FOLLOW -> CopyLimit.NONE;
-      case CATCH_UP -> throttle;
+      case CATCH_UP ->
+          new SharedThrottle(
+              throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)));
       case MOVE -> pace(MovePace.Speed.GENTLE, purpose);
       case URGENT_MOVE -> pace(MovePace.Speed.URGENT, purpose);
     };
@@ -109,14 +147,14 @@ final class FetcherPool {
     if (assignment == null) {
       return;
     }
-    ReplicaFetcher fetcher = fetchers.get(assignment.source());
+    ReplicaFetcher fetcher = fetchers.get(assignment.slot());
     if (fetcher == null) {
       return;
     }
     fetcher.remove(assignment.target());
-    if (targets.merge(assignment.source(), -1, Integer::sum) == 0) {
-      fetchers.remove(assignment.source());
-      counts.merge(assignment.source().purpose(), -1, Integer::sum);
+    if (placement.remove(assignment.slot(), id.topicId())) {
+      fetchers.remove(assignment.slot());
+      counts.merge(assignment.slot().purpose(), -1, Integer::sum);
       fetcher.close();
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.replication.follower.LeaderEndpoint;
 
@@ -9,8 +10,32 @@ public interface FetcherSource {
   /** The loop for the fetcher of one source broker. */
   EventLoop loopFor(int leaderId);
 
+  /** The loop for one of several fetchers of a source broker, which are numbered from 0. */
+  @Internal
+  default EventLoop loopFor(int leaderId, int index) {
+    return loopFor(leaderId);
+  }
+
   /**
    * A connection to a broker; it looks up the broker's address in the image each time it connects.
    */
   LeaderEndpoint connect(int leaderId);
+
+  /** A connection for one of several fetchers of a source broker. */
+  @Internal
+  default LeaderEndpoint connect(int leaderId, int index) {
+    return connect(leaderId);
+  }
+
+  /** The number of fetchers for each leader, unless another one is set at run time. */
+  @Internal
+  default int fetchersAtStart() {
+    return 1;
+  }
+
+  /** The memory that all fetchers together have for one response each. */
+  @Internal
+  default long responseMemoryBytes() {
+    return Long.MAX_VALUE;
+  }
 }

@@ -654,7 +654,7 @@ public final class PartitionRegistry implements ImageListener {
           resource.equals(ConfigResource.BROKER_DEFAULT)
               || resource.equals(ConfigResource.broker(context.nodeId()));
       if (ofBroker) {
-        states.partitions().forEach(replica -> isolated(replica::reconfigure));
+        states.partitions().forEach(replica -> isolated(() -> reconfigure(replica)));
       }
       TopicImage topic =
           resource.type() == ConfigResource.Type.TOPIC
@@ -663,9 +663,18 @@ public final class PartitionRegistry implements ImageListener {
       for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
         ReplicatedPartition partition = partition(topic.id(), i);
         if (partition != null) {
-          isolated(partition::reconfigure);
+          isolated(() -> reconfigure(partition));
         }
       }
+    }
+  }
+
+  private void reconfigure(ReplicatedPartition partition) {
+    partition.reconfigure();
+    if (fetchers.isOutdated(partition.id())) {
+      partition.renewFetchTarget();
+      // All partitions leave before the first new target arrives, so that they spread evenly.
+      fetchers.unassign(partition.id());
     }
   }
 }

@@ -292,6 +292,13 @@ final class ReplicaRole {
         && state.isr().contains(context.nodeId());
   }
 
+  /** A target answers only one fetcher, so it cannot be handed from one to another. */
+  void renewFetchTarget() {
+    if (isServing() && role instanceof FollowerPartition follower) {
+      followAgain(follower, follower.purpose());
+    }
+  }
+
   /** Switches to another fetcher. Data that still arrives from the previous one is ignored. */
   private void followAgain(FollowerPartition before, Purpose purpose) {
     FollowerPartition next = before.withPurpose(purpose);

@@ -666,6 +666,11 @@ public final class ReplicatedPartition {
             });
   }
 
+  /** Makes a follower report a new target, which another fetcher can take. */
+  void renewFetchTarget() {
+    loop.execute(role::renewFetchTarget);
+  }
+
   /** Applies the topic's settings. */
   void reconfigure() {
     loop.execute(

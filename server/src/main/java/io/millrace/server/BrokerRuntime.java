@@ -110,9 +110,7 @@ final class BrokerRuntime {
     this.brokers =
         new BrokerDialer(
             nodeId, config.listeners().interBroker(), metadata::image, network, security);
-    BrokerFetchers fetchers =
-        new BrokerFetchers(
-            brokers, config.replication().fetch().requestTimeout(), node.memory().replicaFetches());
+    BrokerFetchers fetchers = ReplicationSetup.fetchers(node, brokers);
     ReplicaContext context = ReplicationSetup.context(node, metadata, settings);
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");

@@ -1,17 +1,31 @@
 package io.millrace.server;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.BrokerStanding;
 import io.millrace.replication.ReplicaContext;
 import io.millrace.replication.ReplicationConfig;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.peer.BrokerFetchers;
 import io.millrace.server.replicas.ControllerIsrProposer;
 
 /** Connects the replication module to the settings and the metadata of a node. */
 final class ReplicationSetup {
 
   private ReplicationSetup() {}
+
+  static BrokerFetchers fetchers(NodeContext node, BrokerDialer brokers) {
+    ConfigKey<Integer> count = DynamicBrokerConfigs.REPLICA_FETCHERS;
+    String inFile = node.config().settings().get(count.name());
+    return new BrokerFetchers(
+        brokers,
+        node.config().replication().fetch().requestTimeout(),
+        node.memory().replicaFetches(),
+        inFile == null ? count.defaultValue() : count.parse(inFile));
+  }
 
   static ReplicaContext context(NodeContext node, MetadataClient metadata, TopicSettings settings) {
     NodeConfig config = node.config();

@@ -15,6 +15,18 @@ class ReplicationSimulationTest {
   }
 
   @Test
+  void changingNumberOfFetchersUnderFaults_keepsTheInvariants() {
+    RareStates reached = new RareStates();
+    for (long seed : Seeds.oneIn(12, 2)) { // compacted and not
+      SimulatedCluster cluster = new SimulatedCluster(seed, seed % 2 == 0);
+      cluster.useTwoPartitionsPerBroker();
+      cluster.add(new FetcherChanges(cluster));
+      cluster.tell(reached, cluster::run);
+    }
+    reached.assertReached(FetcherChanges.SEVERAL_FETCHERS);
+  }
+
+  @Test
   void compactedTopicUnderFaults_keepsTheLatestOfEachKey() {
     List<Long> seeds = Seeds.oneIn(4);
     long removed = simulate(true, seeds);

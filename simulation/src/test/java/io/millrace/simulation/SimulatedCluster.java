@@ -58,7 +58,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final Map<Integer, SimulatedNode> nodes = new TreeMap<>();
   private final EventLoop clientLoop;
   private final int brokers;
-  private final int partitions;
+  private int partitions;
   private final int replicas;
   private final List<SimulatedProducer> producers = new ArrayList<>();
   private final List<String> history = new ArrayList<>();
@@ -104,6 +104,11 @@ final class SimulatedCluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.values().forEach(node -> node.crash(false));
+  }
+
+  /** Lets each broker lead two partitions. Call before the nodes start. */
+  void useTwoPartitionsPerBroker() {
+    partitions = 2 * brokers;
   }
 
   /** Gives every node the service. Call before the nodes start. */

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,7 @@ final class SimulatedNode {
   }
 
   private @Nullable Running running;
+  private boolean hadSeveralFetchers;
   private @Nullable SimulatedStore store;
   private final List<NodeService> services = new ArrayList<>();
   private final List<Runnable> serviceEnds = new ArrayList<>();
@@ -360,6 +362,7 @@ final class SimulatedNode {
               store.contextOf(life, quorum, loop(life, "tier", flushTime), clock, context.image()));
     }
     EventLoop fetch = loop(life, "fetch", () -> 0);
+    Map<Integer, EventLoop> furtherFetchLoops = new HashMap<>();
     PartitionRegistry registry =
         new PartitionRegistry(
             context,
@@ -369,6 +372,15 @@ final class SimulatedNode {
               @Override
               public EventLoop loopFor(int leaderId) {
                 return fetch;
+              }
+
+              @Override
+              public EventLoop loopFor(int leaderId, int index) {
+                hadSeveralFetchers |= index > 0;
+                return index == 0
+                    ? fetch
+                    : furtherFetchLoops.computeIfAbsent(
+                        index, n -> loop(life, "fetch" + n, () -> 0));
               }
 
               @Override
@@ -429,6 +441,11 @@ final class SimulatedNode {
         life,
         slowness,
         () -> invariants.observe(life, partitions()));
+  }
+
+  /** Whether this node has ever started more than one fetcher for a leader and a purpose. */
+  boolean hadSeveralFetchers() {
+    return hadSeveralFetchers;
   }
 
   /**

@@ -135,6 +135,11 @@ public final class Cluster implements AutoCloseable {
       throw new IOException("the benchmark is ending");
     }
     ProcessBuilder node = distribution.command(config(id));
+    if (needs.contains(Needs.MANY_PROCESSORS)) {
+      node.environment()
+          .merge(
+              "JAVA_TOOL_OPTIONS", "-XX:ActiveProcessorCount=32", (set, ours) -> set + " " + ours);
+    }
     node.command().addAll(0, Host.of(id).launcher());
     processes.put(id, node.redirectErrorStream(true).redirectOutput(log(id).toFile()).start());
   }

@@ -7,6 +7,9 @@ public enum Needs {
   /** A second listener for clients, with TLS. Replication stays on the plain one. */
   TLS_LISTENER,
 
+  /** JVMs that see 32 processors, and start the threads of a large server. */
+  MANY_PROCESSORS,
+
   /** A directory for tiered storage. Kafka ignores the setting. */
   OBJECT_STORE,
 

@@ -3,6 +3,7 @@ package io.millrace.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,13 @@ public final class ThreadTimes {
    */
   private static final int USER_TIME = 11;
 
-  private record Use(boolean compiles, long ticks) {}
+  private static final double TICKS_PER_SECOND = 100;
+
+  private record Use(String name, long ticks) {
+    boolean compiles() {
+      return name.contains(" CompilerThre");
+    }
+  }
 
   private final Map<Path, Use> byThread = new HashMap<>();
 
@@ -36,7 +43,8 @@ public final class ThreadTimes {
       String stat = Files.readString(thread.resolve("stat"));
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       long ticks = Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[USER_TIME + 1]);
-      byThread.put(thread, new Use(stat.contains(" CompilerThre"), ticks));
+      String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
+      byThread.put(thread, new Use(name, ticks));
     } catch (IOException ended) {
       // The thread has ended since it was listed.
     }
@@ -46,12 +54,33 @@ public final class ThreadTimes {
   public double compilerShareSince(ThreadTimes earlier) {
     long all = 0;
     long compiling = 0;
-    for (var thread : byThread.entrySet()) {
-      Use before = earlier.byThread.get(thread.getKey());
-      long ticks = thread.getValue().ticks() - (before == null ? 0 : before.ticks());
-      all += ticks;
-      compiling += thread.getValue().compiles() ? ticks : 0;
+    for (Use use : since(earlier)) {
+      all += use.ticks();
+      compiling += use.compiles() ? use.ticks() : 0;
     }
     return (double) compiling / Math.max(1, all);
+  }
+
+  /**
+   * The CPU time of the busiest thread since an earlier moment, apart from JIT compilers.
+   *
+   * @param names a regular expression; Linux keeps the first 15 characters of a thread's name
+   */
+  public double mostSecondsSince(ThreadTimes earlier, String names) {
+    return since(earlier).stream()
+        .filter(use -> !use.compiles() && use.name().matches(names))
+        .mapToDouble(use -> use.ticks() / TICKS_PER_SECOND)
+        .max()
+        .orElseThrow(() -> new IllegalStateException("no thread has a name like " + names));
+  }
+
+  private List<Use> since(ThreadTimes earlier) {
+    List<Use> uses = new ArrayList<>();
+    byThread.forEach(
+        (thread, now) -> {
+          Use before = earlier.byThread.get(thread);
+          uses.add(new Use(now.name(), now.ticks() - (before == null ? 0 : before.ticks())));
+        });
+    return uses;
   }
 }

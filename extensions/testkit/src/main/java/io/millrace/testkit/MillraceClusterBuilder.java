@@ -34,6 +34,7 @@ public final class MillraceClusterBuilder {
           "log.scrub.io.max.bytes.per.second", "0",
           "log.cleaner.dedupe.buffer.size", "2097152",
           "num.network.threads", "1",
+          "num.replica.fetchers", "1",
           // Leaders move only when the test says so.
           "auto.leader.rebalance.enable", "false",
           "slow.broker.detection.enable", "false");

@@ -25,6 +25,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,14 @@ public final class NetworkLoops implements AutoCloseable {
    */
   public NetworkLoops pinned() {
     return new NetworkLoops(this, group.next());
+  }
+
+  /** A {@link #pinned} view of each thread. */
+  @Internal
+  public List<NetworkLoops> eachPinned() {
+    List<NetworkLoops> views = new ArrayList<>();
+    group.forEach(thread -> views.add(new NetworkLoops(this, (BorrowingIoLoop) thread)));
+    return views;
   }
 
   /** The loop of the next thread; always the same one in a {@link #pinned} view. */

@@ -4,6 +4,7 @@ import io.millrace.api.Internal;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConnectionKeys;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.config.ThreadCounts;
 import io.millrace.memory.MemoryShare;
 import java.util.List;
 
@@ -27,11 +28,11 @@ public record NetworkConfig(
   static final ConfigKey<Integer> THREADS =
       ConfigKey.integer(
               "num.network.threads",
-              Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)),
+              ThreadCounts.ofThisProcess().networkThreads(),
               1,
               Integer.MAX_VALUE,
               "Threads that serve the connections of clients and brokers. By default, one for every"
-                  + " two processors, at most 8.")
+                  + " two processors, at most 32; more than 8 only with 96 MB of heap for each.")
           .usable(1, 1024);
   static final ConfigKey<Integer> MAX_REQUEST =
       ConfigKey.integer(

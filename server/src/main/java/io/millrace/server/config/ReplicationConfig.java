@@ -76,6 +76,7 @@ public record ReplicationConfig(
   static List<ConfigKey<?>> keys() {
     return List.of(
         LAG_TIME,
+        DynamicBrokerConfigs.REPLICA_FETCHERS,
         DynamicBrokerConfigs.REPLICA_FETCH_MAX,
         FETCH_MIN,
         FETCH_WAIT,

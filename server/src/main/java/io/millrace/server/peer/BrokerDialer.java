@@ -14,6 +14,7 @@ import io.millrace.protocol.network.ExpectedNode;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +45,11 @@ public record BrokerDialer(
         new Security(ConnectionSecurity.NONE, ConnectionSecurity.NONE, null);
   }
 
-  /** A dialer whose connections are all on one network thread. */
-  BrokerDialer pinned() {
-    return new BrokerDialer(nodeId, listener, image, network.pinned(), security);
+  /** For each network thread, a dialer whose connections are all on that thread. */
+  List<BrokerDialer> eachPinned() {
+    return network.eachPinned().stream()
+        .map(thread -> new BrokerDialer(nodeId, listener, image, thread, security))
+        .toList();
   }
 
   @Internal

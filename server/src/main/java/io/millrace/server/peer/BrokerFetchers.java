@@ -5,45 +5,68 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.replication.FetcherSource;
 import io.millrace.replication.follower.LeaderEndpoint;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 
-/**
- * Puts the fetchers of each leader and their connections on one network thread. Called on the
- * registry's loop.
- */
+/** Puts each fetcher and its connections on one network thread. Called on the registry's loop. */
 public final class BrokerFetchers implements FetcherSource {
-  private final BrokerDialer brokers;
+  private final List<BrokerDialer> dialersByThread;
+  private final FetcherThreads threads;
   private final Duration timeout;
-
   private final ReplicaFetchMemory memory;
-  private final Map<Integer, BrokerDialer> byLeader = new HashMap<>();
+  private final int fetchersAtStart;
 
   public BrokerFetchers(BrokerDialer brokers, Duration timeout) {
-    this(brokers, timeout, Long.MAX_VALUE);
+    this(brokers, timeout, Long.MAX_VALUE, 1);
   }
 
   /**
    * @param memoryBytes for the responses of all leaders together
    */
   @Internal
-  public BrokerFetchers(BrokerDialer brokers, Duration timeout, long memoryBytes) {
-    this.memory = new ReplicaFetchMemory(memoryBytes);
-    this.brokers = brokers;
+  public BrokerFetchers(
+      BrokerDialer brokers, Duration timeout, long memoryBytes, int fetchersAtStart) {
+    this.dialersByThread = brokers.eachPinned();
+    this.threads = new FetcherThreads(dialersByThread.size());
     this.timeout = timeout;
+    this.memory = new ReplicaFetchMemory(memoryBytes);
+    this.fetchersAtStart = fetchersAtStart;
   }
 
   @Override
   public EventLoop loopFor(int leaderId) {
-    return dialerFor(leaderId).network().nextLoop();
+    return loopFor(leaderId, 0);
+  }
+
+  @Internal
+  @Override
+  public EventLoop loopFor(int leaderId, int index) {
+    return dialerFor(leaderId, index).nextLoop();
   }
 
   @Override
   public LeaderEndpoint connect(int leaderId) {
-    return new BrokerEndpoint(leaderId, dialerFor(leaderId), timeout, memory);
+    return connect(leaderId, 0);
   }
 
-  private BrokerDialer dialerFor(int leaderId) {
-    return byLeader.computeIfAbsent(leaderId, id -> brokers.pinned());
+  @Internal
+  @Override
+  public LeaderEndpoint connect(int leaderId, int index) {
+    return new BrokerEndpoint(leaderId, dialerFor(leaderId, index), timeout, memory);
+  }
+
+  @Internal
+  @Override
+  public int fetchersAtStart() {
+    return fetchersAtStart;
+  }
+
+  @Internal
+  @Override
+  public long responseMemoryBytes() {
+    return memory.forOneResponseEach();
+  }
+
+  private BrokerDialer dialerFor(int leaderId, int index) {
+    return dialersByThread.get(threads.of(leaderId, index));
   }
 }

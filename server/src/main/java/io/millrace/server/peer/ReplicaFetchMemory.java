@@ -25,9 +25,13 @@ final class ReplicaFetchMemory {
     fetchers.decrementAndGet();
   }
 
+  long forOneResponseEach() {
+    return bytes / FETCHES_IN_FLIGHT;
+  }
+
   /** A leader exceeds the limit only for a single larger batch. */
   FetchRequest limit(FetchRequest request) {
-    long share = bytes / FETCHES_IN_FLIGHT / Math.max(1, fetchers.get());
+    long share = forOneResponseEach() / Math.max(1, fetchers.get());
     if (request.maxBytes() <= share) {
       return request;
     }

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 final class ReferencePages {
 
   /** Their defaults are left out, so that every machine generates the same page. */
-  private static final Set<String> MACHINE_DEPENDENT = Set.of("num.network.threads");
+  private static final Set<String> MACHINE_DEPENDENT =
+      Set.of("num.network.threads", "num.replica.fetchers");
 
   private ReferencePages() {}
 
