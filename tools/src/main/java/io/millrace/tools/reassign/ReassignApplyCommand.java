@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +49,8 @@ import picocli.CommandLine.Parameters;
       "if this command is interrupted. 'reassign status' shows them, 'reassign cancel' stops them."
     })
 final class ReassignApplyCommand implements Callable<Integer> {
+
+  private static final int LOOKS_AT_A_DIFFERENCE = 6;
 
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
@@ -138,8 +141,10 @@ final class ReassignApplyCommand implements Callable<Integer> {
       Set<TopicPartition> all = new HashSet<>(targets.keySet());
       all.addAll(moving);
       new ProgressWatch(cluster, console, admin, all).untilDone();
-      Map<TopicPartition, String> changed = changedByOthers(admin, targets);
-      changed.keySet().removeAll(refused.keySet());
+      Map<TopicPartition, List<Integer>> accepted = new TreeMap<>(targets);
+      accepted.keySet().removeAll(refused.keySet());
+      Map<TopicPartition, String> changed =
+          lasting(() -> changedByOthers(admin, accepted), ProgressWatch::pause);
       MoveRequests.print(console, changed);
       refused.putAll(changed);
     }
@@ -213,6 +218,20 @@ final class ReassignApplyCommand implements Callable<Integer> {
           "cannot read " + path + ": " + (e instanceof InvalidTextException ? e.getMessage() : e),
           null);
     }
+  }
+
+  /**
+   * The broker that answers may not have heard yet that a move has ended. So a difference from the
+   * plan counts only if several looks show it.
+   */
+  static Map<TopicPartition, String> lasting(
+      Supplier<Map<TopicPartition, String>> differences, Runnable pause) {
+    Map<TopicPartition, String> found = differences.get();
+    for (int look = 1; look < LOOKS_AT_A_DIFFERENCE && !found.isEmpty(); look++) {
+      pause.run();
+      found = differences.get();
+    }
+    return found;
   }
 
   /** Several operators can move partitions at once, and the last one wins. */

@@ -2,6 +2,7 @@ package io.millrace.tools.reassign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.TopicPartition;
 import io.millrace.metadata.request.TopicPolicy;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
@@ -34,6 +35,8 @@ class ReassignCommandTest {
     var settings =
         Map.of(
             "auto.rebalance.enable",
+            "false",
+            "slow.broker.detection.enable",
             "false",
             "default.replication.factor",
             "3",
@@ -117,6 +120,16 @@ class ReassignCommandTest {
   @Test
   void cancellationForAnUnknownTopic_fails() {
     assertThat(refusal("reassign cancel absent")).contains("absent");
+  }
+
+  @Test
+  void differenceFromThePlan_isReportedOnlyIfItLasts() {
+    var difference = Map.of(new TopicPartition("orders", 0), "changed");
+    var ofALateBroker =
+        List.of(difference, difference, Map.<TopicPartition, String>of()).iterator();
+
+    assertThat(ReassignApplyCommand.lasting(ofALateBroker::next, () -> {})).isEmpty();
+    assertThat(ReassignApplyCommand.lasting(() -> difference, () -> {})).isEqualTo(difference);
   }
 
   private static void create(String topic, String assignment) {
