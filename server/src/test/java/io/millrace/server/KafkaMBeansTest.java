@@ -290,6 +290,11 @@ class KafkaMBeansTest {
 
   private void create(NewTopic topic) throws Exception {
     admin.createTopics(List.of(topic)).all().get();
+    awaitTrue(
+        () ->
+            nodes.values().stream()
+                .allMatch(
+                    one -> one.started().join().image().topics().topic(topic.name()) != null));
   }
 
   private double sum(String name) {

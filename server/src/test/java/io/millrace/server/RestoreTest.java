@@ -90,7 +90,7 @@ class RestoreTest {
     two.close();
     Await.awaitTrue(() -> state().isr().equals(List.of(2)));
 
-    TestNodes.await(start(2, "backup"));
+    startFromBackup();
     assertThat(state().hasLeader()).isFalse();
 
     TestNodes.await(start(3, "3"));
@@ -110,7 +110,7 @@ class RestoreTest {
 
     for (int attempt = 0; attempt < 2; attempt++) { // a restart is not the operator's decision
       two.close();
-      two = TestNodes.await(start(2, "backup"));
+      startFromBackup();
       assertThat(state().lost()).isTrue();
     }
     try (Admin admin = Admin.create(client())) {
@@ -147,6 +147,13 @@ class RestoreTest {
             return false;
           }
         });
+  }
+
+  /** Returns when {@link #state} shows the effects of the start. */
+  private void startFromBackup() {
+    two = TestNodes.await(start(2, "backup"));
+    long revision = two.image().revision();
+    Await.awaitTrue(() -> controller.image().revision() >= revision);
   }
 
   private Path markOf(String data) {

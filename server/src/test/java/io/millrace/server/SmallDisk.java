@@ -19,10 +19,15 @@ record SmallDisk(Path path) {
     return new SmallDisk(path);
   }
 
-  /** Takes all free space, as another program would. */
+  /**
+   * Takes all free space, as another program would. Stops early if the node already finds the disk
+   * full, so that the node keeps the spare space that it releases then.
+   */
   void fill() {
+    Path spare = path.resolve("spare-space");
+    assertThat(spare).exists();
     try (OutputStream out = Files.newOutputStream(path.resolve("other-file"))) {
-      while (true) {
+      while (Files.exists(spare)) {
         out.write(new byte[4096]);
       }
     } catch (IOException full) {

@@ -66,7 +66,10 @@ public final class CommandNode implements AutoCloseable {
     return execute(words);
   }
 
-  /** Runs any command in this process. */
+  /**
+   * Runs any command in this process. Leaves out the notice of a slow first answer, which a busy
+   * machine can add to any command.
+   */
   public static Ended execute(List<String> words) {
     CommandLine commandLine = commandLine(words);
     StringWriter out = new StringWriter();
@@ -74,7 +77,8 @@ public final class CommandNode implements AutoCloseable {
     commandLine.setOut(new PrintWriter(out));
     commandLine.setErr(new PrintWriter(err));
     int code = commandLine.execute(words.toArray(String[]::new));
-    return new Ended(code, out.toString(), err.toString());
+    return new Ended(
+        code, out.toString(), err.toString().replaceAll("millrace: no answer yet from .*\\R", ""));
   }
 
   /** The part of the tree of commands that these words need. */

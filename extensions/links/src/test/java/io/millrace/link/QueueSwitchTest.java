@@ -39,7 +39,7 @@ class QueueSwitchTest {
 
   @Test
   void promotion_keepsFinishedMessagesAttemptsAndDeadLetters_alsoOnTheWayBack() {
-    useAndFollow("jobs");
+    west.follow(use("jobs"));
     east.send("jobs", "retried");
     receive(east, "jobs", Outcome.RELEASE);
     QueuePartition before = describe(east, "jobs");
@@ -65,8 +65,6 @@ class QueueSwitchTest {
   void failover_reopensWhatATrialHasTaken_andKnowsTheDeadLetters() {
     useAndFollow("mail");
     awaitDeadLetters(west, "mail", 1);
-    west.awaitEnd("mail", 4);
-    west.awaitEnd("dlq.mail", 3);
     assertThat(receive(west, "mail", Outcome.ACCEPT)).isEqualTo("done");
 
     await(
@@ -81,7 +79,6 @@ class QueueSwitchTest {
   void failoverThatKeepsASettledMessage_keepsItsLetter_althoughTheSourceHasRedrivenIt() {
     useAndFollow("bills");
     awaitDeadLetters(west, "bills", 1);
-    west.awaitEnd("dlq.bills", 3);
     // An abandoned promotion leaves the same messages settled.
     for (String value : List.of("done", "redriven", "dead")) {
       assertThat(receive(west, "bills", Outcome.ACCEPT)).isEqualTo(value);
@@ -102,8 +99,20 @@ class QueueSwitchTest {
     assertThat(redrive(west, "bills")).isEqualTo(new RedriveResult(1, 0));
   }
 
-  /** Leaves a finished message, a redriven and finished one, and one that has failed twice. */
+  /**
+   * Copies the group only after all records. Otherwise the standby could count letters as waiting
+   * that the source has redriven, until the next round of the link.
+   */
   private static void useAndFollow(String queue) {
+    NewLink link = use(queue);
+    west.follow(link.withGroups(List.of("none")));
+    west.awaitEnd(queue, 4);
+    west.awaitEnd("dlq." + queue, 3);
+    await(west.admin.alterLink(link));
+  }
+
+  /** Leaves a finished message, a redriven and finished one, and one that has failed twice. */
+  private static NewLink use(String queue) {
     east.create(queue, "share.headers.enable=true");
     east.create("dlq." + queue, "errors.deadletterqueue.group.enable=true");
     east.alter(
@@ -121,7 +130,7 @@ class QueueSwitchTest {
     redrive(east, queue);
     List.of(Outcome.ACCEPT, Outcome.REJECT).forEach(outcome -> receive(east, queue, outcome));
     awaitDeadLetters(east, queue, 1);
-    west.follow(east.link(queue).withTopics(List.of(queue, "dlq." + queue)));
+    return east.link(queue).withTopics(List.of(queue, "dlq." + queue));
   }
 
   private static String receive(Site site, String topic, Outcome outcome) {

@@ -24,16 +24,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The workers in {@code examples/queue-workers}, on three brokers, with jobs that outlast a lock.
+ * The tests mostly wait for these jobs, so they run concurrently.
  */
+@Execution(ExecutionMode.CONCURRENT)
 @Timeout(180)
 @Tag("thorough")
 class SlowQueueWorkersIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** This metric covers all queues, so the test that reads it runs alone. */
+  private static final String EXPIRED_LOCKS = "share-locks-expired";
+
+  /** A renewal may be late by two thirds of this time. */
+  private static final int LOCK_SECONDS = 10;
 
   @TempDir static Path directory;
   private static EmbeddedCluster cluster;
@@ -45,12 +57,20 @@ class SlowQueueWorkersIT {
             directory,
             3,
             Map.of(
-                "offsets.topic.num.partitions", "1",
-                "share.coordinator.state.topic.num.partitions", "1",
-                "group.share.min.record.lock.duration.ms", "1000",
-                "group.share.record.lock.duration.ms", "4000",
-                "group.initial.rebalance.delay.ms", "0",
-                "slow.broker.detection.enable", "false"),
+                "offsets.topic.num.partitions",
+                "1",
+                "share.coordinator.state.topic.num.partitions",
+                "1",
+                "group.share.min.record.lock.duration.ms",
+                "1000",
+                "group.share.record.lock.duration.ms",
+                Integer.toString(1000 * LOCK_SECONDS),
+                "broker.session.timeout.ms",
+                "60000",
+                "group.initial.rebalance.delay.ms",
+                "0",
+                "slow.broker.detection.enable",
+                "false"),
             NodeEnvironment.ofProcess());
   }
 
@@ -59,6 +79,7 @@ class SlowQueueWorkersIT {
     cluster.close();
   }
 
+  @ResourceLock(value = EXPIRED_LOCKS, mode = ResourceAccessMode.READ)
   @ParameterizedTest
   @CsvSource({
     "KAFKA_PYTHON, kafka_python_worker.py",
@@ -73,7 +94,7 @@ class SlowQueueWorkersIT {
     List<Process> workers = new ArrayList<>();
     try (Admin admin = Admin.builder().bootstrapServers(cluster.address(1)).build()) {
       sendOneJobToEachBroker(admin, topic);
-      Process slow = startWorker(script, topic, 6, 0.5, output);
+      Process slow = startWorker(script, topic, 3 * LOCK_SECONDS / 2, 0.5, output);
       workers.add(slow);
       Await.until(
           "the slow worker has all jobs",
@@ -98,6 +119,7 @@ class SlowQueueWorkersIT {
     assertThat(lines(output, "return")).isNotEmpty();
   }
 
+  @ResourceLock(EXPIRED_LOCKS)
   @Test
   void jobsThatWaitBehindThoseOfOtherBrokers_stayLockedWithoutRenewals() throws Exception {
     ForeignClient.CONFLUENT_PYTHON.assumeInstalled();
@@ -107,7 +129,8 @@ class SlowQueueWorkersIT {
     }
     long expiredBefore = expiredLocks();
 
-    Process worker = startWorker("librdkafka_worker.py", "waiting", 2, 1_000, output);
+    Process worker =
+        startWorker("librdkafka_worker.py", "waiting", LOCK_SECONDS / 2, 1_000, output);
     try {
       Await.until("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
     } finally {
@@ -119,8 +142,7 @@ class SlowQueueWorkersIT {
 
   private static long expiredLocks() {
     return cluster.running().stream()
-        .mapToLong(
-            node -> Objects.requireNonNull(node.metrics().getValues().get("share-locks-expired")))
+        .mapToLong(node -> Objects.requireNonNull(node.metrics().getValues().get(EXPIRED_LOCKS)))
         .sum();
   }
 

@@ -8,6 +8,10 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.Queue;
 import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
@@ -99,16 +103,42 @@ final class PreparedCluster implements AutoCloseable {
     return nodes.node(1).schemaRegistryUrl().orElseThrow();
   }
 
-  /** Waits until no broker would answer the next command from older metadata. */
+  /**
+   * Waits until no broker would answer the next command from older metadata. After a stall, a new
+   * controller can fence a running broker for a moment, so this method also waits for that broker's
+   * return.
+   */
   void settle() {
     long newest =
         nodes.running().stream().mapToLong(node -> node.image().revision()).max().orElseThrow();
     Await.awaitTrue(
-        () -> nodes.running().stream().allMatch(node -> node.image().revision() >= newest));
+        "the running brokers are current and in sync",
+        Duration.ofMinutes(1),
+        () ->
+            nodes.running().stream()
+                .map(Node::image)
+                .allMatch(
+                    image ->
+                        image.revision() >= newest
+                            && nodes.runningIds().stream().allMatch(id -> isInSync(image, id))));
+  }
+
+  private static boolean isInSync(MetadataImage image, int broker) {
+    for (TopicImage topic : image.topics().byName()) {
+      for (PartitionImage state : topic.partitions()) {
+        if (state.replicas().contains(broker)
+            && !state.addingReplicas().contains(broker)
+            && !state.isr().contains(broker)) {
+          return false;
+        }
+      }
+    }
+    return image.cluster().isActive(broker);
   }
 
   /** Does what no command can do. */
   void act(List<String> words) {
+    settle();
     switch (words.get(0)) {
       case "fill" ->
           fill(words.get(1), Integer.parseInt(words.get(2)), Integer.parseInt(words.get(3)));

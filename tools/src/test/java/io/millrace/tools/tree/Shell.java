@@ -102,6 +102,7 @@ final class Shell {
   }
 
   private Ended millrace(List<String> given, String input) {
+    cluster.settle();
     List<String> words = new ArrayList<>(given);
     if (CommandTree.find(given).mixins().values().stream()
         .anyMatch(mixin -> mixin.userObject() instanceof ClusterOptions)) {

@@ -7,6 +7,7 @@ import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ class TranscriptsTest {
   }
 
   private void run(Step step) throws Exception {
-    cluster.settle();
+
     switch (step.kind()) {
       case ACTION -> cluster.act(Shell.words(step.line()));
       case WAIT -> Await.eventually(() -> check(step, execute(step.commandLine())));
@@ -91,6 +92,8 @@ class TranscriptsTest {
     List<Ended> attempts = new ArrayList<>();
     Await.eventually(
         () -> {
+          // The doctor also writes its bundle while the health is bad, and overwrites no file.
+          Files.deleteIfExists(cluster.file("millrace-doctor.json"));
           attempts.add(0, execute(line));
           assertThat(attempts.get(0).code())
               .as("%s: %s", line, attempts.get(0))
