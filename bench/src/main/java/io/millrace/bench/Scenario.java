@@ -72,6 +72,8 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           new Scenario("transactions", 3, new Transactions()),
           new Scenario("queue", 3, new Receive()),
           new Scenario("move-under-load", 3, Move.UNDER_LOAD),
+          new Scenario("move-steady", 3, Move.STEADY),
+          new Scenario("move-trickle", 3, Move.TRICKLE),
           new Scenario("move-idle", 3, Move.IDLE),
           new Scenario("create-topics", 3, new CreateTopics()),
           new Scenario("frozen-follower", 3, SickNode.FROZEN_FOLLOWER),

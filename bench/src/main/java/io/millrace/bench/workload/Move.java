@@ -1,5 +1,6 @@
 package io.millrace.bench.workload;
 
+import io.millrace.bench.cluster.Clients;
 import io.millrace.bench.cluster.Cluster;
 import io.millrace.bench.cluster.Machine;
 import io.millrace.bench.cluster.Wait;
@@ -30,14 +31,46 @@ public enum Move implements Workload {
    * Beside a producer of 1,000 records/s, whose topic is on all nodes. New nodes need over a minute
    * of warm-up, because until then the JIT compiler causes most of the producer's delays.
    */
-  UNDER_LOAD;
+  UNDER_LOAD,
+
+  /** Beside the rate, the partitions and the reader of {@link Flow#STEADY}. */
+  STEADY,
+
+  /** Beside ten records/s. Each run also has an idle move, to compare the two. */
+  TRICKLE;
 
   private static final int PARTITIONS = 4;
   private static final int RECORD_BYTES = 100_000;
-  private static final int RECORDS_PER_SECOND = 1_000;
+  
+  /** Millrace needs this long to learn the usual latency of a new load. */
+  private static final Duration LEAD_IN = Duration.ofSeconds(10);
 
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
+    long bytes = Math.min(20, length.toSeconds()) * 100_000_000;
+    String topic = fill(cluster, bytes);
+    List<Figure> figures =
+        switch (this) {
+          case IDLE -> move(cluster, topic, bytes);
+          case UNDER_LOAD -> {
+            try (var load = new SteadyLoad(cluster, 1_000)) {
+              yield moveBeside(load, cluster, topic, bytes);
+            }
+          }
+          case STEADY -> moveBesideSteady(cluster, topic, bytes);
+          case TRICKLE -> moveBesideTrickle(cluster, topic, bytes);
+        };
+    awaitDeletion(cluster, topic);
+    if (this != TRICKLE) {
+      return figures;
+    }
+    Figure rate = figures.get(0);
+    double idle = IDLE.run(cluster, length).get(0).value();
+    return List.of(rate, Figure.rate("rate, times that of an idle move", rate.value() / idle), figures.get(1));
+  }
+
+  /** Creates a topic of this size, and returns its name. */
+  private static String fill(Cluster cluster, long bytes) throws Exception {
     String topic = "move-" + UUID.randomUUID();
     Map<Integer, List<Integer>> replicas =
         IntStream.range(0, PARTITIONS)
@@ -47,30 +80,46 @@ public enum Move implements Workload {
         new NewTopic(topic, replicas)
             .configs(Map.of("min.insync.replicas", "1", "file.delete.delay.ms", "0"));
     cluster.clients().admin().createTopics(List.of(created)).all().get();
-    long bytes = Math.min(20, length.toSeconds()) * 100_000_000;
     new Produce(RECORD_BYTES).send(cluster, topic, sent -> sent * RECORD_BYTES < bytes);
     Machine.sync();
-    if (this == IDLE) {
-      Thread.sleep(1_000); // a cluster that has just been written to is not idle
-      List<Figure> figures = move(cluster, topic, bytes);
-      awaitDeletion(cluster, topic);
-      return figures;
-    }
-    try (var load = new SteadyLoad(cluster, RECORDS_PER_SECOND)) {
+    Thread.sleep(1_500); // a cluster that has just been written to is not idle
+    return topic;
+  }
+
+  private static List<Figure> moveBesideTrickle(Cluster cluster, String topic, long bytes) throws Exception {
+    try (var load = new SteadyLoad(cluster, 10)) {
       watch(cluster, topic, Duration.ofSeconds(1)); // a new producer's first records are slow
       load.forgetDelays();
-      watch(cluster, topic, length);
-      double usual = load.millisSoFarAt(99);
-      load.forgetDelays();
       Figure rate = move(cluster, topic, bytes).get(0);
-      double during = load.millisSoFarAt(99);
-      awaitDeletion(cluster, topic);
-      return List.of(
-          rate,
-          Figure.cost("usual producer p99, ms", usual),
-          Figure.cost("producer p99, ms", during),
-          Figure.cost("producer p99, times its usual value", during / usual));
+      return List.of(rate, Figure.cost("producer p50, ms", load.millisSoFarAt(50)));
     }
+  }
+
+  private static List<Figure> moveBesideSteady(Cluster cluster, String topic, long bytes) throws Exception {
+    String written = "beside-move";
+    int partitions = Flow.STEADY.partitions();
+    cluster.clients().createOnce(written, partitions, cluster.size());
+    try (var load = new SteadyLoad(cluster, written, 3_000, partitions, Flow.STEADY.producer());
+        var reader = new Reader(cluster, Map.of())) {
+      reader.assign(Clients.partitions(written, partitions));
+      reader.start(value -> {});
+      return moveBeside(load, cluster, topic, bytes);
+    }
+  }
+
+  private static List<Figure> moveBeside(SteadyLoad load, Cluster cluster, String topic, long bytes) throws Exception {
+    watch(cluster, topic, Duration.ofSeconds(1)); // a new producer's first records are slow
+    load.forgetDelays();
+    watch(cluster, topic, LEAD_IN);
+    double usual = load.millisSoFarAt(99);
+    load.forgetDelays();
+    Figure rate = move(cluster, topic, bytes).get(0);
+    double during = load.millisSoFarAt(99);
+    return List.of(
+        rate,
+        Figure.cost("usual producer p99, ms", usual),
+        Figure.cost("producer p99, ms", during),
+        Figure.cost("producer p99, times its usual value", during / usual));
   }
 
   /** Polls as during a move, so that the cost of polling is not put down to the move. */

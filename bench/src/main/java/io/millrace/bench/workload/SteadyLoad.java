@@ -21,6 +21,7 @@ final class SteadyLoad implements AutoCloseable {
   private final Histogram nanos = new SynchronizedHistogram(3);
   private final KafkaProducer<byte[], byte[]> producer;
   private final String topic;
+  private final int partitions;
   private final CompletableFuture<Void> sending;
   private volatile boolean stopped;
   private volatile @Nullable Exception failed;
@@ -31,8 +32,13 @@ final class SteadyLoad implements AutoCloseable {
 
   /** Writes to a topic that exists. */
   SteadyLoad(Cluster cluster, String topic, int recordsPerSecond) throws Exception {
+    this(cluster, topic, recordsPerSecond, Produce.PARTITIONS, Map.of("linger.ms", "0"));
+  }
+
+  SteadyLoad(Cluster cluster, String topic, int recordsPerSecond, int partitions, Map<String, String> settings) throws Exception {
     this.topic = topic;
-    producer = cluster.clients().producer(Map.of("linger.ms", 0));
+    this.partitions = partitions;
+    producer = cluster.clients().producer(settings);
     reachAllPartitions();
     sending =
         CompletableFuture.runAsync(
@@ -51,7 +57,7 @@ final class SteadyLoad implements AutoCloseable {
 
   /** Returns when each partition has acknowledged another record. */
   void reachAllPartitions() throws InterruptedException, ExecutionException {
-    for (int partition = 0; partition < Produce.PARTITIONS; partition++) {
+    for (int partition = 0; partition < partitions; partition++) {
       producer.send(record(partition)).get();
     }
   }
@@ -75,7 +81,7 @@ final class SteadyLoad implements AutoCloseable {
       long due = began + index * intervalNanos;
       parkUntil(due);
       producer.send(
-          record((int) (index % Produce.PARTITIONS)),
+          record((int) (index % partitions)),
           (metadata, failure) -> {
             nanos.recordValue(System.nanoTime() - due);
             if (failure != null) {
