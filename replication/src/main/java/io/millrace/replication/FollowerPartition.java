@@ -68,6 +68,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** The log end including pending writes; the log publishes its own end a little later. */
   private long appendedEnd;
 
+  /** Whether producers wait for the flush of the records appended at {@link #appendedNanos}. */
+  private boolean delaysProducers;
+
+  private long appendedNanos;
+
   /** Volatile for {@link #lag}. */
   private volatile long leadersHighWatermark;
 
@@ -459,6 +464,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     AppendResult result = log.appendAsFollower(records);
     if (result instanceof AppendResult.Appended appended) {
       appendedEnd = appended.lastOffset() + 1;
+      appendedNanos = clock.monotonicNanos();
+      delaysProducers = isInSync();
       lacksOwnCopy = false;
       return true;
     }
@@ -742,7 +749,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /** Called when the log's durable end has advanced. */
-  void onDurable() {
+  void onDurable(ClientActivity clients) {
+    if (delaysProducers && log.durableEndOffset() >= appendedEnd) {
+      delaysProducers = false;
+      clients.noteWrite(appendedNanos);
+    }
     tellWhenDurable();
   }
 

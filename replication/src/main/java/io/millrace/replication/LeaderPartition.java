@@ -53,8 +53,8 @@ final class LeaderPartition implements PartitionRole {
   private final int leaderEpoch;
   private final long epochStartOffset;
   private final InSyncControl inSync;
-  private final PendingProduces awaitingCommit = new PendingProduces();
-  private final PendingProduces awaitingDisk = new PendingProduces();
+  private final PendingProduces awaitingCommit;
+  private final PendingProduces awaitingDisk;
   private final Rejections rejections = new Rejections();
   private final RecordDeletions deletions;
   private final TruncationGuard truncations;
@@ -94,6 +94,8 @@ final class LeaderPartition implements PartitionRole {
     this.tier = tier;
     this.loop = log.appendLoop();
     this.context = context;
+    this.awaitingCommit = new PendingProduces(context.clients());
+    this.awaitingDisk = new PendingProduces(context.clients());
     this.waiters = waiters;
     this.leaderEpoch = state.leaderEpoch();
     this.epochStartOffset = logEnd;
@@ -562,7 +564,8 @@ final class LeaderPartition implements PartitionRole {
       done.complete(result);
       return;
     }
-    var pending = new PendingProduces.Pending(requiredEnd, deadlineNanos, result, done);
+    long now = context.clock().monotonicNanos();
+    var pending = new PendingProduces.Pending(requiredEnd, now, deadlineNanos, result, done);
     if (acks == 1) {
       awaitingDisk.add(pending);
       awaitingDisk.reached(log.durableEndOffset());

@@ -8,23 +8,28 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * The pace at which moved partitions are copied from one leader. After each fetch, the fetcher
- * pauses for a multiple of the time that the fetch and its flush took. So most of the time of the
- * disks and processors involved is left to producers, and a busy machine is copied from more
- * slowly. The pauses grow with the number of leaders that this broker copies from, because one
- * fetcher works while another pauses. A throttle that an operator has set replaces the pauses.
+ * The pace at which moved partitions are copied from one leader. The pace rises in steps while both
+ * brokers have {@link Headroom}, and falls otherwise. A throttle that an operator has set replaces
+ * the pace.
  *
- * <p>While neither broker has clients to serve, there are no pauses, and fetches are larger.
+ * <p>At step 0, fetches are small, and the fetcher pauses for a multiple of the time that a fetch
+ * and its flush took. The pauses grow with the number of leaders that this broker copies from,
+ * because one fetcher works while another pauses. Each step makes the fetches larger and the pauses
+ * shorter.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {
 
+  /** The largest fetch at step 0, and with a throttle. */
   static final int MAX_BYTES_PER_FETCH = 1 << 20;
 
   /** The buffer pool has chunks of 4 MiB. Each larger response would need newly zeroed memory. */
-  static final int IDLE_BYTES_PER_FETCH = 3_500 << 10;
+  static final int TOP_BYTES_PER_FETCH = 3_500 << 10;
 
-  /** A fetch takes this much for each millisecond that the quickest one has taken. */
+  private static final int TOP_STEP = 8;
+  private static final int FIRST_STEP_WITHOUT_REST = 4;
+
+  /** At step 0, a fetch takes this much for each millisecond that the quickest one has taken. */
   private static final int BYTES_PER_MILLISECOND = 128 << 10;
 
   /** One fetch in this many has the smallest size, to find out how quick a fetch can be. */
@@ -34,18 +39,20 @@ final class MovePace implements CopyLimit {
 
   /** A faster copy delays producers more; see docs/design/controller.md. */
   enum Speed {
-    /** Producers hardly notice the copy. */
-    GENTLE(256 << 10, 3),
+    /** At step 0, producers hardly notice the copy. */
+    GENTLE(256 << 10, 3, 2),
 
     /** For partitions that lack a copy, or grow faster than a gentle copy proceeds. */
-    URGENT(MAX_BYTES_PER_FETCH, 2);
+    URGENT(MAX_BYTES_PER_FETCH, 2, 1);
 
     private final int minBytesPerFetch;
     private final int restFactor;
+    private final int stepsDown;
 
-    Speed(int minBytesPerFetch, int restFactor) {
+    Speed(int minBytesPerFetch, int restFactor, int stepsDown) {
       this.minBytesPerFetch = minBytesPerFetch;
       this.restFactor = restFactor;
+      this.stepsDown = stepsDown;
     }
   }
 
@@ -55,7 +62,17 @@ final class MovePace implements CopyLimit {
   private final Clock clock;
   private final ClientActivity clients;
   private final IntSupplier leaders;
-  private boolean leaderIdle;
+  private boolean leaderHasHeadroom;
+
+  /** The step that the brokers' headroom allows. */
+  private int allowedStep;
+
+  /** The step in use, which is 0 during a lull or while another move comes first. */
+  private int step;
+
+  /** The window in which the allowed step was last adjusted; -1 before the first adjustment. */
+  private long adjustedIn = -1;
+
   private long sentNanos;
   private long restUntilNanos;
   private long quickestNanos = Long.MAX_VALUE;
@@ -92,8 +109,8 @@ final class MovePace implements CopyLimit {
       fetches++;
       long took = now - sentNanos;
       quickestNanos = Math.min(quickestNanos, took);
-      long rest = took * speed.restFactor * Math.max(1, leaders.getAsInt());
-      restUntilNanos = isIdle() ? now : now + Math.min(LONGEST_REST_NANOS, rest);
+      step = nextStep();
+      restUntilNanos = now + Math.min(LONGEST_REST_NANOS, (long) (took * restFactor()));
     }
     long wait = isThrottled.test(id) ? throttle.waitNanos(id) : Math.max(0, restUntilNanos - now);
     if (wait == 0) {
@@ -102,15 +119,42 @@ final class MovePace implements CopyLimit {
     return wait;
   }
 
-  /** Where every flush or round trip is slow, small fetches would only make the move longer. */
+  private int nextStep() {
+    long window = Headroom.windowAt(clock.wallMillis());
+    boolean hasHeadroom = leaderHasHeadroom && clients.hasHeadroom();
+    if ((!hasHeadroom && Headroom.isLull(window))
+        || (speed == Speed.GENTLE && clients.copiesUrgently())) {
+      return 0;
+    }
+    if (window != adjustedIn) {
+      // A short move would be over before it had climbed the steps.
+      int raised = adjustedIn < 0 ? TOP_STEP : Math.min(TOP_STEP, allowedStep + 1);
+      allowedStep = hasHeadroom ? raised : Math.max(0, allowedStep - speed.stepsDown);
+      adjustedIn = window;
+    }
+    return allowedStep;
+  }
+
+  private double restFactor() {
+    int longest = speed.restFactor * Math.max(1, leaders.getAsInt());
+    return between(1 + longest, 1, FIRST_STEP_WITHOUT_REST) - 1;
+  }
+
+  /** The current value of a quantity that changes by the same factor with each step. */
+  private double between(double first, double last, int lastStep) {
+    return step >= lastStep ? last : first * StrictMath.pow(last / first, (double) step / lastStep);
+  }
+
   @Override
   public int bytesPerFetch(TopicPartitionId id) {
     if (isThrottled.test(id)) {
       return Math.min(MAX_BYTES_PER_FETCH, throttle.bytesPerFetch(id));
     }
-    if (isIdle()) {
-      return IDLE_BYTES_PER_FETCH;
-    }
+    return (int) between(bytesAtStepZero(), TOP_BYTES_PER_FETCH, TOP_STEP);
+  }
+
+  /** Where every flush or round trip is slow, small fetches would only make the move longer. */
+  private int bytesAtStepZero() {
     if (fetches % FETCHES_PER_PROBE == 0) {
       return speed.minBytesPerFetch;
     }
@@ -120,11 +164,7 @@ final class MovePace implements CopyLimit {
 
   @Override
   public void leaderIsIdle(boolean idle) {
-    leaderIdle = idle;
-  }
-
-  private boolean isIdle() {
-    return leaderIdle && clients.isIdle();
+    leaderHasHeadroom = idle;
   }
 
   /** The sooner a partition is complete, the sooner its former replica is removed. */
@@ -137,5 +177,8 @@ final class MovePace implements CopyLimit {
   public void copied(TopicPartitionId id, long bytes) {
     throttle.copied(id, bytes);
     copied |= bytes > 0 && !isThrottled.test(id);
+    if (copied && speed == Speed.URGENT) {
+      clients.noteUrgentCopy();
+    }
   }
 }

@@ -22,11 +22,17 @@ final class PendingProduces {
    */
   record Pending(
       long requiredEnd,
+      long appendedNanos,
       long deadlineNanos,
       ProduceResult result,
       CompletableFuture<ProduceResult> done) {}
 
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private final ClientActivity clients;
+
+  PendingProduces(ClientActivity clients) {
+    this.clients = clients;
+  }
 
   void add(Pending pending) {
     queue.addLast(pending);
@@ -41,6 +47,7 @@ final class PendingProduces {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
       queue.removeFirst();
+      clients.noteWrite(head.appendedNanos());
       head.done().complete(head.result());
     }
   }

@@ -443,7 +443,7 @@ public final class ReplicatedPartition {
       leader.onFollowerFetch(
           replica, request.replicaEpoch(), request.fetchOffset(), result.readableEnd());
     }
-    return noteActivity(request, result);
+    return result;
   }
 
   /**
@@ -514,7 +514,7 @@ public final class ReplicatedPartition {
     if (refusal != ErrorCode.NONE) {
       return ReadResult.failed(refusal, held.leaderId(), held.leaderEpoch());
     }
-    ReadResult result = noteActivity(request, reads.read(held, request));
+    ReadResult result = reads.read(held, request);
     if (role.now() != held) { // the records may have been truncated meanwhile
       result.records().release();
       return ReadResult.failed(
@@ -534,16 +534,9 @@ public final class ReplicatedPartition {
     return isThrottled(replicaId) ? context.leaderThrottle().waitNanos() : 0;
   }
 
-  /** Whether no producer or consumer uses any replica of this broker at the moment. Any thread. */
+  /** Whether clients leave capacity of this broker idle, which moves may use. Any thread. */
   public boolean isBrokerIdle() {
-    return context.clients().isIdle();
-  }
-
-  private ReadResult noteActivity(ReadRequest request, ReadResult result) {
-    if (!request.isFollower() && result.records().sizeInBytes() > 0) {
-      context.clients().note();
-    }
-    return result;
+    return context.clients().hasHeadroom();
   }
 
   private boolean isThrottled(int replicaId) {
@@ -727,13 +720,9 @@ public final class ReplicatedPartition {
     waiters.onDurable();
     PartitionRole now = role.now();
     if (now instanceof LeaderPartition leader) {
-      context.clients().note();
       leader.onDurable(durableEnd);
     } else if (now instanceof FollowerPartition follower) {
-      if (follower.isInSync()) {
-        context.clients().note();
-      }
-      follower.onDurable();
+      follower.onDurable(context.clients());
     }
   }
 

@@ -91,6 +91,19 @@ class FollowerPartitionTest {
     assertThat(target.logStartOffset()).isEqualTo(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1,false", "3,true"})
+  void slowFlush_slowsMovesDown_onlyIfProducersWaitForIt(int inSync, boolean hasHeadroom) {
+    FetchTarget target = follow(2, 3, 0, 2, inSync);
+    target.take(data(batch(0, 3, "a"), 1_000_000), listener);
+    node.runAppends();
+    node.clock.advanceMillis(1_200);
+    node.runAll();
+    node.clock.advanceMillis(300);
+
+    assertThat(node.partition.isBrokerIdle()).isEqualTo(hasHeadroom);
+  }
+
   @Test
   void fetchedRecords_positionMovesOnlyWhenTheyAreOnDisk() {
     FetchTarget target = follow(2, 3, 0);

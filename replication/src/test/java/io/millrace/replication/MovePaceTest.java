@@ -27,18 +27,29 @@ class MovePaceTest {
   }
 
   @Test
-  void copyRunsAtFullSpeed_onlyWhileBothBrokersAreIdle() {
+  void pace_followsTheHeadroomOfTheLeader() {
     MovePace pace = pace(Speed.GENTLE, 1);
     clock.advanceMillis(1_000);
-    assertThat(restAfterFetch(pace, 10)).as("the leader is busy, or does not say").isPositive();
-
     pace.leaderIsIdle(true);
     assertThat(restAfterFetch(pace, 10)).isZero();
-    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(MovePace.IDLE_BYTES_PER_FETCH);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(MovePace.TOP_BYTES_PER_FETCH);
 
-    clients.note();
-    assertThat(restAfterFetch(pace, 10)).isPositive();
-    assertThat(pace.bytesPerFetch(MOVED)).isLessThanOrEqualTo(1 << 20);
+    pace.leaderIsIdle(false);
+    assertThat(restsInNextWindows(pace, 4)).containsExactly(0, 0, 10, 30);
+
+    pace.leaderIsIdle(true);
+    assertThat(restsInNextWindows(pace, 4)).containsExactly(19, 10, 5, 0);
+  }
+
+  @Test
+  void urgentCopy_holdsUpOtherMoves_onlyWhileItMakesProgress() {
+    MovePace gentle = pace(Speed.GENTLE, 1);
+    gentle.leaderIsIdle(true);
+    restAfterFetch(pace(Speed.URGENT, 1), 10);
+    assertThat(restAfterFetch(gentle, 10)).isEqualTo(30);
+
+    clock.advanceMillis(2_000);
+    assertThat(restAfterFetch(gentle, 10)).isZero();
   }
 
   @Test
@@ -104,6 +115,15 @@ class MovePaceTest {
     assertThat(restAfterFetch(throttled(limit(5)), FETCH_MS)).isEqualTo(5);
     assertThat(restAfterFetch(throttled(limit(500)), FETCH_MS)).isEqualTo(500);
     assertThat(throttled(limit(5)).bytesPerFetch(MOVED)).isEqualTo(1_000);
+  }
+
+  private long[] restsInNextWindows(MovePace pace, int windows) {
+    long[] rests = new long[windows];
+    for (int i = 0; i < windows; i++) {
+      clock.advanceMillis(Headroom.WINDOW_MILLIS);
+      rests[i] = restAfterFetch(pace, FETCH_MS);
+    }
+    return rests;
   }
 
   /** Milliseconds between the end of a fetch that takes this long and the next one. */

@@ -33,7 +33,7 @@ public interface CopyLimit {
     return true;
   }
 
-  /** Takes note of whether the leader's last response said that it has no clients to serve. */
+  /** Takes note of whether the leader's last response said that it has capacity to spare. */
   default void leaderIsIdle(boolean idle) {}
 
   /** Counts the records that a fetch returned for a partition. */

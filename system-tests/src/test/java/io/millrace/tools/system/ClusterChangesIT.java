@@ -41,7 +41,7 @@ class ClusterChangesIT extends SharedCluster {
     assertThat(run("reassign throttle 20M")).contains("up to 20 MiB/s");
     awaitOutput("reassign throttle", "up to 20 MiB/s");
     run("reassign throttle auto");
-    awaitOutput("reassign throttle", "Moves are slow");
+    awaitOutput("reassign throttle", "producers leave unused");
 
     assertThat(run("reassign plan")).containsPattern("partitions change, .* to copy");
     run("reassign apply");

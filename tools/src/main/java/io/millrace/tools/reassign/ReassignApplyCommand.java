@@ -69,7 +69,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       paramLabel = "RATE",
       description =
           "Bytes per second that each broker may send, and may receive, for all moves. Without it, moves"
-              + " are slow enough that producers hardly notice them. See 'reassign throttle'.")
+              + " take the capacity that producers leave unused. See 'reassign throttle'.")
   private @Nullable String rate;
 
   private @Nullable Long throttle;

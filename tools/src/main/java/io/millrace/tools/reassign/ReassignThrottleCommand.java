@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace reassign throttle",
       "  millrace reassign throttle 200M     up to 200 MiB/s, even if that slows producers down",
-      "  millrace reassign throttle auto     slow enough that producers hardly notice (the default)",
+      "  millrace reassign throttle auto     the capacity that producers leave unused (the default)",
       "",
       "A rate also applies to drains, new brokers and healing. It is removed when your last move has",
       "ended, or after a minute without any move."

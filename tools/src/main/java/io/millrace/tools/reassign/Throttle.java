@@ -62,7 +62,7 @@ final class Throttle {
 
   static String describe(@Nullable Long bytesPerSecond) {
     return bytesPerSecond == null
-        ? "Moves are slow, so that producers hardly notice them. To speed them up: millrace reassign throttle 200M"
+        ? "Moves take the capacity that producers leave unused. For a fixed rate: millrace reassign throttle 200M"
         : "Each broker moves up to " + ByteCount.text(bytesPerSecond) + "/s.";
   }
 

@@ -48,10 +48,9 @@ final class FetchAnswer {
             partitions.image(), context.listener(), context.version() >= FIRST_WITH_LEADERS);
   }
 
-  /** Whether to tell a follower that clients do not use this broker at the moment. */
+  /** Whether to tell a follower that this broker has capacity to spare for moves. */
   private static boolean isIdle(List<FetchAttempt.Outcome> outcomes) {
     for (FetchAttempt.Outcome outcome : outcomes) {
-      // A consumer never gets the flag, because its own read has just marked the broker as busy.
       if (outcome.partition() != null && outcome.hasRecords()) {
         return outcome.partition().isBrokerIdle();
       }
@@ -60,7 +59,7 @@ final class FetchAnswer {
   }
 
   /** Takes ownership of the outcomes' records. */
-  FetchResponse build(List<FetchAttempt.Outcome> outcomes) {
+  FetchResponse build(List<FetchAttempt.Outcome> outcomes, boolean isForFollower) {
     Map<TopicKey, List<PartitionData>> byTopic = new LinkedHashMap<>();
     for (FetchAttempt.Outcome outcome : outcomes) {
       if (mustTell(outcome)) {
@@ -81,7 +80,7 @@ final class FetchAnswer {
                 ? FetchSession.NO_SESSION
                 : session.id())
         .responses(topics)
-        .leaderIdle(isIdle(outcomes))
+        .leaderIdle(isForFollower && isIdle(outcomes))
         .nodeEndpoints(
             context.version() < FIRST_WITH_ENDPOINTS
                 ? List.of()

@@ -101,16 +101,22 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void follower_learnsWhetherClientsUseTheBroker() {
-    clock.advanceMillis(1_000);
+  void follower_learnsWhetherTheBrokerHasCapacityToSpare() {
     produce("a");
-    assertThat(isIdleFor(2)).as("after a write").isFalse();
+    clock.advanceMillis(300);
+    assertThat(isIdleFor(2)).as("after a quick write").isTrue();
+    assertThat(isIdleFor(-1)).as("for a consumer").isFalse();
+
+    flushesWait = true;
+    produce("a");
+    clock.advanceMillis(800);
+    flushesWait = false;
+    run();
+    clock.advanceMillis(300);
+    assertThat(isIdleFor(2)).as("after a slow write").isFalse();
 
     clock.advanceMillis(1_000);
     assertThat(isIdleFor(2)).isTrue();
-
-    assertThat(isIdleFor(-1)).as("for a consumer").isFalse();
-    assertThat(isIdleFor(2)).as("after its read").isFalse();
   }
 
   private boolean isIdleFor(int replica) {
