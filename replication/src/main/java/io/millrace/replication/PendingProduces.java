@@ -36,6 +36,7 @@ final class PendingProduces {
 
   void add(Pending pending) {
     queue.addLast(pending);
+    clients.addWaiting(1);
   }
 
   boolean isEmpty() {
@@ -47,6 +48,7 @@ final class PendingProduces {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
       queue.removeFirst();
+      clients.addWaiting(-1);
       clients.noteWrite(head.appendedNanos());
       head.done().complete(head.result());
     }
@@ -56,6 +58,7 @@ final class PendingProduces {
   void failAll(ErrorCode error, String reason) {
     List<Pending> all = new ArrayList<>(queue);
     queue.clear();
+    clients.addWaiting(-all.size());
     for (Pending pending : all) {
       pending.done().complete(ProduceResult.failed(error, reason));
     }
@@ -76,6 +79,7 @@ final class PendingProduces {
           }
           return due;
         });
+    clients.addWaiting(-expired.size());
     for (Pending pending : expired) {
       pending
           .done()

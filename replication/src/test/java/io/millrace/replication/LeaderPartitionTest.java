@@ -60,6 +60,22 @@ class LeaderPartitionTest {
   }
 
   @Test
+  void stalledWrite_leavesNoCapacityForMoves_untilItEnds() {
+    node.state(1, 0, 0, 1, 2, 3);
+    CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
+    node.runAll();
+    assertThat(node.partition.isBrokerIdle()).isTrue();
+
+    node.clock.advanceMillis(300);
+    assertThat(node.partition.isBrokerIdle()).isFalse();
+
+    node.state(2, 1, 1, 1, 2, 3);
+    node.clock.advanceMillis(300);
+    assertThat(produced).isDone();
+    assertThat(node.partition.isBrokerIdle()).isTrue();
+  }
+
+  @Test
   void acksAll_leadersOwnDiskIsSlow_waitsForIt() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");

@@ -41,7 +41,7 @@ public enum Move implements Workload {
 
   private static final int PARTITIONS = 4;
   private static final int RECORD_BYTES = 100_000;
-  
+
   /** Millrace needs this long to learn the usual latency of a new load. */
   private static final Duration LEAD_IN = Duration.ofSeconds(10);
 
@@ -66,7 +66,8 @@ public enum Move implements Workload {
     }
     Figure rate = figures.get(0);
     double idle = IDLE.run(cluster, length).get(0).value();
-    return List.of(rate, Figure.rate("rate, times that of an idle move", rate.value() / idle), figures.get(1));
+    return List.of(
+        rate, Figure.rate("rate, times that of an idle move", rate.value() / idle), figures.get(1));
   }
 
   /** Creates a topic of this size, and returns its name. */
@@ -86,7 +87,8 @@ public enum Move implements Workload {
     return topic;
   }
 
-  private static List<Figure> moveBesideTrickle(Cluster cluster, String topic, long bytes) throws Exception {
+  private static List<Figure> moveBesideTrickle(Cluster cluster, String topic, long bytes)
+      throws Exception {
     try (var load = new SteadyLoad(cluster, 10)) {
       watch(cluster, topic, Duration.ofSeconds(1)); // a new producer's first records are slow
       load.forgetDelays();
@@ -95,7 +97,8 @@ public enum Move implements Workload {
     }
   }
 
-  private static List<Figure> moveBesideSteady(Cluster cluster, String topic, long bytes) throws Exception {
+  private static List<Figure> moveBesideSteady(Cluster cluster, String topic, long bytes)
+      throws Exception {
     String written = "beside-move";
     int partitions = Flow.STEADY.partitions();
     cluster.clients().createOnce(written, partitions, cluster.size());
@@ -107,7 +110,8 @@ public enum Move implements Workload {
     }
   }
 
-  private static List<Figure> moveBeside(SteadyLoad load, Cluster cluster, String topic, long bytes) throws Exception {
+  private static List<Figure> moveBeside(SteadyLoad load, Cluster cluster, String topic, long bytes)
+      throws Exception {
     watch(cluster, topic, Duration.ofSeconds(1)); // a new producer's first records are slow
     load.forgetDelays();
     watch(cluster, topic, LEAD_IN);

@@ -35,7 +35,13 @@ final class SteadyLoad implements AutoCloseable {
     this(cluster, topic, recordsPerSecond, Produce.PARTITIONS, Map.of("linger.ms", "0"));
   }
 
-  SteadyLoad(Cluster cluster, String topic, int recordsPerSecond, int partitions, Map<String, String> settings) throws Exception {
+  SteadyLoad(
+      Cluster cluster,
+      String topic,
+      int recordsPerSecond,
+      int partitions,
+      Map<String, String> settings)
+      throws Exception {
     this.topic = topic;
     this.partitions = partitions;
     producer = cluster.clients().producer(settings);

@@ -49,7 +49,7 @@ final class FetchAnswer {
   }
 
   /** Whether to tell a follower that this broker has capacity to spare for moves. */
-  private static boolean isIdle(List<FetchAttempt.Outcome> outcomes) {
+  private static boolean hasHeadroom(List<FetchAttempt.Outcome> outcomes) {
     for (FetchAttempt.Outcome outcome : outcomes) {
       if (outcome.partition() != null && outcome.hasRecords()) {
         return outcome.partition().isBrokerIdle();
@@ -80,7 +80,7 @@ final class FetchAnswer {
                 ? FetchSession.NO_SESSION
                 : session.id())
         .responses(topics)
-        .leaderIdle(isForFollower && isIdle(outcomes))
+        .leaderIdle(isForFollower && hasHeadroom(outcomes))
         .nodeEndpoints(
             context.version() < FIRST_WITH_ENDPOINTS
                 ? List.of()

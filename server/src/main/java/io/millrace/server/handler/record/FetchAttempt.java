@@ -314,7 +314,9 @@ final class FetchAttempt {
   private void answer(List<Outcome> outcomes) {
     context.peer().fetchEnded(clock.monotonicNanos());
     done.complete(
-        Reply.of(new FetchAnswer(context, partitions, session, isolation).build(outcomes, replicaId >= 0)));
+        Reply.of(
+            new FetchAnswer(context, partitions, session, isolation)
+                .build(outcomes, replicaId >= 0)));
   }
 
   private List<Outcome> read() {
