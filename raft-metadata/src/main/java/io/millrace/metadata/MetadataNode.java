@@ -154,6 +154,15 @@ public final class MetadataNode implements AutoCloseable {
     rememberVoters();
   }
 
+  /** See {@link RatisQuorum#lastStopWasClean}. */
+  @Internal
+  public void lastStopWasClean() {
+    Voter own = voter;
+    if (own != null) {
+      own.quorum.lastStopWasClean();
+    }
+  }
+
   /** See {@link RatisQuorum#listVoters}. */
   public void listVoters(Set<Integer> nodeIds) {
     Voter own = voter;

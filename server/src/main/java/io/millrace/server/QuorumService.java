@@ -103,6 +103,9 @@ final class QuorumService implements NodeService {
         .add(Metric.UNCLEAN_ELECTIONS, "unclean-elections", metadata::uncleanElections);
     context.parts().add(MetadataNode.class, metadata);
     metadata.listVoters(listed);
+    if (config.quorum().broker() && evidence().namesLastRun()) {
+      metadata.lastStopWasClean();
+    }
     keepPosition();
     security.follow(metadata.client());
     context.follow(metadata.client()::image);

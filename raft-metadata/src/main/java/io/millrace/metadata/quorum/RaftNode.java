@@ -106,6 +106,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   static RaftNode start(
       QuorumConfig config,
       VoterDirectory directory,
+      FirstElection firstElection,
       RaftDirectory names,
       VoterIdentity self,
       List<VoterIdentity> members,
@@ -124,7 +125,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
         RaftSettings.of(
             config, VoterStorage.raftDirectory(config), config.directory().resolve("removed"));
     Parameters parameters = new Parameters();
-    RaftTransport transport = new RaftTransport(Voters.address(self), members, directory);
+    RaftTransport transport =
+        new RaftTransport(Voters.address(self), members, directory, firstElection);
     transport.install(properties, parameters);
     RaftServer server =
         RaftServer.newBuilder()

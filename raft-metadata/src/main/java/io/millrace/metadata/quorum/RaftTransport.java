@@ -68,6 +68,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private final VoterAddress self;
   private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
+  private final FirstElection firstElection;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
   private final RaftMetrics.Counters counters = new RaftMetrics.Counters();
   private volatile boolean silent;
@@ -75,10 +76,15 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   /**
    * @param known the voters whose current addresses are known at the start
    */
-  RaftTransport(VoterAddress self, List<VoterIdentity> known, VoterDirectory directory) {
+  RaftTransport(
+      VoterAddress self,
+      List<VoterIdentity> known,
+      VoterDirectory directory,
+      FirstElection firstElection) {
     this.known = known.stream().map(Voters::peerId).collect(Collectors.toUnmodifiableSet());
     this.self = self;
     this.directory = directory;
+    this.firstElection = firstElection;
   }
 
   /** Makes a Ratis server with these settings use this transport. */
@@ -154,6 +160,10 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    return firstElection.ask(request, known, () -> askForVote(request));
+  }
+
+  private RequestVoteReplyProto askForVote(RequestVoteRequestProto request) throws IOException {
     return RequestVoteReplyProto.parseFrom(
         await(send(Kind.VOTE, request.getServerRequest(), request, Links::heartbeats)));
   }

@@ -2,6 +2,7 @@ package io.millrace.metadata.quorum;
 
 import com.google.protobuf.ByteString;
 import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
@@ -72,6 +73,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private final RemovalCheck removalCheck;
   private final Leadership leadership;
   private final LeaderWatch leaderWatch;
+  private final FirstElection firstElection;
   private final StallWatch stallWatch;
   private final ScheduledExecutorService maintenance;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -97,17 +99,19 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
   /** Creates a voter. It does nothing before {@link #start}. */
   public RatisQuorum(QuorumConfig config, VoterDirectory directory, FatalHandler fatal) {
-    this(config, directory, fatal, DurableFiles::forceDirectory);
+    this(config, directory, fatal, DurableFiles::forceDirectory, Clock.system());
   }
 
   /**
    * @param force flushes the directories in which Ratis creates files
+   * @param clock limits the wait of the {@link FirstElection}
    */
   RatisQuorum(
       QuorumConfig config,
       VoterDirectory directory,
       FatalHandler fatal,
-      RaftDirectory.Force force) {
+      RaftDirectory.Force force,
+      Clock clock) {
     this.force = force;
     this.clusterId = config.disk().clusterId();
     this.config = config;
@@ -120,6 +124,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.maintenance = executor;
     this.leadership = new Leadership(applied, this::untilClosed);
+    this.firstElection = new FirstElection(clock, config.timing().electionMin());
     this.leaderWatch = new LeaderWatch(config.nodeId(), directory, this::onMaintenance);
     this.stallWatch =
         new StallWatch(leadership, task -> daemon(task, "metadata-stall-watch-" + config.nodeId()));
@@ -172,6 +177,12 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   /** This voter resigns as the leader if the controller's loop no longer runs tasks. */
   public void watchController(Executor loop) {
     stallWatch.watchController(loop);
+  }
+
+  /** The disk is not a snapshot of a running node, so the first election needs only a majority. */
+  @Internal
+  public void lastStopWasClean() {
+    firstElection.end();
   }
 
   /** Names the voters that the operator has listed. A new node among them asks to be added. */
@@ -245,6 +256,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         RaftNode.start(
             members.isEmpty() ? config : config.withVoters(Voters.addresses(members)),
             directory,
+            firstElection,
             new RaftDirectory(VoterStorage.raftDirectory(config), force),
             file.self(),
             members,
@@ -756,6 +768,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
     @Override
     public void onLeaderChanged() {
+      firstElection.end();
       onMaintenance(leaderWatch::observe);
     }
 

@@ -67,6 +67,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   private final Map<Integer, RaftDirectory.Force> disks = new ConcurrentHashMap<>();
   private UnaryOperator<QuorumConfig> tuning = config -> config;
   private IntFunction<VoterDirectory> directories = nodeId -> this;
+  private @Nullable Clock clockAfterCrash;
 
   TestVoters(Path root, int count) {
     this.root = root;
@@ -113,6 +114,11 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     directories = newDirectories;
   }
 
+  /** From their next start on, the voters wait for each other, and measure that with this clock. */
+  void startAsAfterACrash(Clock clock) {
+    clockAfterCrash = clock;
+  }
+
   List<RatisQuorum> running() {
     return List.copyOf(running.values());
   }
@@ -135,7 +141,11 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
             tuning.apply(config),
             directories.apply(nodeId),
             (what, cause) -> fatal.add(nodeId + ": " + what),
-            disks.getOrDefault(nodeId, DurableFiles::forceDirectory));
+            disks.getOrDefault(nodeId, DurableFiles::forceDirectory),
+            Objects.requireNonNullElse(clockAfterCrash, Clock.system()));
+    if (clockAfterCrash == null) {
+      quorum.lastStopWasClean();
+    }
     running.put(nodeId, quorum);
     quorum.start().exceptionally(failure -> null);
     return quorum;
