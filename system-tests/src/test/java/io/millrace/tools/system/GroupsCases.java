@@ -303,6 +303,8 @@ abstract class GroupsCases {
         settings(protocol, group, protocol.equals("classic") ? "range" : "uniform");
     settings.put("isolation.level", "read_committed");
     settings.put("auto.offset.reset", "earliest");
+    // A member whose session ends would read its records again.
+    settings.replace("session.timeout.ms", SESSION_MS);
     Map<String, Object> writer =
         Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", group);
     try (var producer =

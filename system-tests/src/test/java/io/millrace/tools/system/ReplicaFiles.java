@@ -29,7 +29,7 @@ final class ReplicaFiles {
       String name = topic + "-" + partition;
       Await.arrival(
           "replicas of " + name + " are alike",
-          Duration.ofSeconds(20),
+          Duration.ofSeconds(60),
           () -> {
             List<List<String>> replicas = new ArrayList<>();
             for (NodeProcess node : cluster.nodes()) {

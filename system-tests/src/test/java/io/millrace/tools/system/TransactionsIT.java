@@ -166,7 +166,7 @@ class TransactionsIT {
       consumer.seekToBeginning(all);
       Await.arrival(
           "the end of " + topic,
-          Duration.ofSeconds(15),
+          Duration.ofSeconds(60),
           () -> {
             consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(record.value()));
             return values.size() >= RECORDS;

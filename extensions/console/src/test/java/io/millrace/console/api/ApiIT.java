@@ -375,7 +375,9 @@ class ApiIT {
   @Test
   void deadLetter_isCounted_andItsRedriveStopsAtADeletedMessageUnlessItMayCopy() {
     cluster.createQueue("jobs");
-    assertThat(api.get("/queues").findValuesAsText("deadLetters")).containsExactly("1");
+    // The list leaves out a queue whose broker is slow to answer.
+    eventually(
+        () -> assertThat(api.get("/queues").findValuesAsText("deadLetters")).containsExactly("1"));
     eventually(
         () ->
             assertThat(
