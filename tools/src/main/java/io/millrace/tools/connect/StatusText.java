@@ -65,7 +65,7 @@ final class StatusText {
   }
 
   /** Empty if the cause is all that is known. */
-  private static String remedy(ConnectorStatus.Part part) {
+  static String remedy(ConnectorStatus.Part part) {
     String update = "millrace connectors update " + ShellWord.of(part.name());
     if (part.trace().contains("JsonConverter with schemas.enable")) {
       return "To read plain JSON: "
@@ -86,6 +86,12 @@ final class StatusText {
       return "The database no longer has the changes that come next. To read the tables again: millrace connectors offsets "
           + ShellWord.of(part.name())
           + " --reset --execute";
+    }
+    // A value with a schema id starts with zero bytes, which the JSON parser takes for UTF-32.
+    if (part.trace().contains("JsonConverter.toConnectData") && part.cause().contains("UTF-32")) {
+      return "The record is not JSON. If the topic holds Avro: "
+          + update
+          + " --avro. Otherwise, --dead-letter TOPIC puts such records into a topic.";
     }
     if (part.trace().contains("WorkerSinkTask.convertAndTransformRecord")
         || part.cause().startsWith("SQLDataException: cannot write the record")) {
