@@ -237,6 +237,18 @@ class SetAsideLogTest {
   }
 
   @Test
+  void damagedBaseOffsetOfTheLastBatch_isFoundByTheUndelete() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.append("a");
+    keep(fixture);
+    fixture.disk.corrupt(setAsideDirectories(fixture).get(0) + "/00000000000000000000.log", 2);
+
+    open(fixture, ID);
+
+    assertThat(fixture.log.damage()).isNotNull();
+  }
+
+  @Test
   void damageThatAnUndeleteFinds_isNotForgottenInACrash() throws IOException {
     LogFixture fixture = LogFixture.withoutJournal();
     List.of("a", "b", "c").forEach(fixture::append);

@@ -647,6 +647,7 @@ final class LogCatalog {
       setAsideLogs.moveBack(aside, id);
       SegmentedLog log =
           new SegmentedLog(stateOf(id, logConfig, recover(known, logConfig)), appendLoop, host);
+      log.configure(logConfig);
       logs.put(name, log);
       checkpointer.forget(name);
       appendLoop.execute(() -> host.checkpointSoon(() -> {}));
