@@ -82,8 +82,10 @@ public final class ErasureGate {
   static CompletableFuture<Void> permitTruncation(
       PartitionLog log, long offset, PartitionImage state, BooleanSupplier isWanted) {
     long from = Math.max(offset, log.logStartOffset());
-    long acknowledgedEnd =
-        predatesUncleanElection(log, state) ? log.logEndOffset() : log.highWatermark();
+    // An epoch that the metadata lack can come from the time before a restore of the quorum.
+    boolean isFromOtherHistory =
+        predatesUncleanElection(log, state) || log.latestEpoch() > state.leaderEpoch();
+    long acknowledgedEnd = isFromOtherHistory ? log.logEndOffset() : log.highWatermark();
     return from < acknowledgedEnd
         ? log.setAsideFrom(from, isWanted)
         : CompletableFuture.completedFuture(null);

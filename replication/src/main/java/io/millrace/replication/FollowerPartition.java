@@ -673,7 +673,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
               + leadersLogStart);
       return false;
     }
-    if (!isOnlyOutdated && !endsInAFutureEpoch() && !mayRemoveFrom(leadersLogStart)) {
+    if (!isOnlyOutdated && !mayRemoveFrom(leadersLogStart)) {
       return false;
     }
     LOG.info(

@@ -402,6 +402,19 @@ class FollowerPartitionTest {
     assertThat(node.disk.list("")).filteredOn(name -> name.startsWith("stray.")).hasSize(1);
   }
 
+  @Test
+  void recordsOfAnEpochThatRestoredMetadataLack_areSetAside() throws IOException {
+    FetchTarget target = follow(2, 3, 0, 2);
+    target.take(data(batch(0, 4, "a"), 0), listener);
+    node.runAll();
+
+    takeAfterSettingAside(
+        follow(2, 3, 1, 2), new FetchedData(last(), MemoryRecords.EMPTY, -1, 0, null, true));
+
+    assertThat(node.log.logEndOffset()).isZero();
+    assertThat(node.disk.list("")).filteredOn(name -> name.startsWith("stray.")).hasSize(1);
+  }
+
   /** The first answer only begins the copy of the committed records. */
   private void takeAfterSettingAside(FetchTarget target, FetchedData answer) {
     for (int fetch = 0; fetch < 2; fetch++) {
