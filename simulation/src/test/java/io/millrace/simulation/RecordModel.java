@@ -256,7 +256,10 @@ final class RecordModel {
       kept.add(topic.id());
       for (PartitionImage state : topic.partitions()) {
         Place place = new Place(topic.id(), state.partition());
+        boolean isNew = !partitions.containsKey(place);
         Partition partition = partition(place);
+        // The brokers of the other history never create this log, which a recovery cannot know.
+        partition.isRecovering |= isNew && twoHistories;
         PartitionImage last = previous.topics().partition(topic.id(), state.partition());
         partition.wasLostInService =
             state.lost()
