@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,6 +41,12 @@ public interface LocalTier {
 
   /** Removes about this many bytes of uploaded segments, regardless of the local retention. */
   void evict(long bytes);
+
+  /** As {@link #evict(long)}, but keeps the records from an offset on. */
+  @Internal
+  default void evict(long bytes, long keptFrom) {
+    throw new UnsupportedOperationException("this tier cannot limit an eviction");
+  }
 
   /**
    * Empties the log and continues at an offset.

@@ -269,6 +269,27 @@ class TieredPartitionTest {
   }
 
   @Test
+  void diskThatFills_keepsUploadsThatARecoveredQuorumWouldNotFind() throws IOException {
+    cluster.configure("local.retention.bytes=-1");
+    cluster.fault(Fault.FAIL, Operation.PUT, "committed/");
+    cluster.produce("a", 101);
+    cluster.pass(5);
+    assertThat(cluster.leader().tier().remote().endOffset()).isPositive();
+    SimulatedStorage disk = cluster.broker(1).disk;
+    try (LogFile other = disk.open("other-data", true)) {
+      other.write(ByteBuffer.allocate(2_500_000), 0);
+    }
+
+    disk.limitBytes(disk.usedBytes() + disk.usedBytes() / 20);
+    cluster.pass(5);
+    assertThat(cluster.status().localStartOffset()).isZero();
+
+    cluster.heal();
+    cluster.pass(5);
+    assertThat(cluster.status().localStartOffset()).isPositive();
+  }
+
+  @Test
   void diskThatFills_dropsUploadedSegmentsOnly() throws IOException {
     cluster.configure("local.retention.bytes=-1", "file.delete.delay.ms=60000");
     cluster.produce("a", 401);

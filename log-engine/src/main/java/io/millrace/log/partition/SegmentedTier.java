@@ -78,9 +78,14 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
 
   @Override
   public void evict(long bytes) {
+    evict(bytes, Long.MAX_VALUE);
+  }
+
+  @Override
+  public void evict(long bytes, long keptFrom) {
     log.whileServing(
         () -> {
-          long uploadedEnd = state.uploadedEnd();
+          long uploadedEnd = Math.min(keptFrom, state.uploadedEnd());
           Segment active = state.segments.active();
           if (active.endPosition() > 0 && active.baseOffset() < uploadedEnd) {
             roll(); // a follower's segment boundaries differ from those of the uploads

@@ -56,6 +56,14 @@ public final class PartitionTier {
   private @Nullable Leadership leadership;
 
   /**
+   * The records before this offset are in a manifest that the store has marked as committed. A
+   * recovered quorum finds no other uploads, so even a full disk keeps the later records.
+   */
+  private long markedEnd;
+
+  private boolean isCheckingMark;
+
+  /**
    * Ends the wait for a newer manifest after a recovery of the quorum; null until that wait begins.
    */
   private @Nullable CompletableFuture<Void> recoveryWait;
@@ -181,7 +189,7 @@ public final class PartitionTier {
     loop.execute(
         () -> {
           if (bytes > 0) {
-            log.localTier().evict(bytes);
+            evict(bytes);
           }
           Uploader running = uploader;
           if (running != null) {
@@ -191,6 +199,31 @@ public final class PartitionTier {
   }
 
   // ---- append loop
+
+  private void evict(long bytes) {
+    log.localTier().evict(bytes, markedEnd);
+    RemoteLog now = remote;
+    if (markedEnd < now.endOffset() && !isCheckingMark) {
+      isCheckingMark = true;
+      objects
+          .ensureMarked(now.manifest())
+          .whenCompleteAsync(
+              (done, failure) -> {
+                isCheckingMark = false;
+                if (failure == null) {
+                  onMarked(now);
+                } else {
+                  errors.readFailed(failure);
+                }
+              },
+              loop)
+          .exceptionally(TaskFailures::reportIfBug);
+    }
+  }
+
+  void onMarked(RemoteLog marked) {
+    markedEnd = Math.min(Math.max(markedEnd, marked.endOffset()), remote.endOffset());
+  }
 
   /**
    * Applies the remote state from a new metadata image, and returns whether the start offset has
@@ -202,6 +235,9 @@ public final class PartitionTier {
       return false;
     }
     remote = next;
+    if (next.sequence() != before.sequence()) {
+      onMarked(before); // A leader marks each manifest before it writes the next one.
+    }
     if (next.endOffset() != before.endOffset()) {
       advancedMs = clock.wallMillis();
     }

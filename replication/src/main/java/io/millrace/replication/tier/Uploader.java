@@ -281,6 +281,7 @@ final class Uploader {
       sweeper.discardManifest(marked.manifest());
     }
     marked = remote;
+    tier.onMarked(remote);
     lookAgain = true;
   }
 
