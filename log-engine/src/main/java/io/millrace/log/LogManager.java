@@ -76,6 +76,15 @@ public interface LogManager {
   PartitionLog rebuild(TopicPartitionId id, LogConfig config);
 
   /**
+   * As {@link #rebuild}, for a log that has no other copy. If no segment can be kept, the log starts
+   * at its last known end, so that new records do not take the offsets of lost records.
+   */
+  @Internal
+  default PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {
+    return rebuild(id, config);
+  }
+
+  /**
    * Takes a log back into service that {@link PartitionLog#takeOutOfService} ended, damaged as it
    * is. Blocks on the disk; any thread.
    *

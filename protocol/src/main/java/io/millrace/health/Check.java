@@ -151,8 +151,8 @@ public enum Check {
       Severity.CRITICAL,
       "partitions whose last in-sync replica cannot be opened",
       "These partitions of {topic} get no leader, because new records would reuse the offsets of lost ones.",
-      "First repair or restore the files that the broker's log names, and restart the broker; that loses nothing. Otherwise accept the loss with the command below and undo that setting afterwards. Groups can then skip new records, until you run 'millrace groups reset-offsets'.",
-      "millrace configs alter --topic {topic} unclean.leader.election.enable=true"),
+      "First repair or restore the files that the broker's log names, and restart the broker; that loses nothing. Otherwise accept the loss with the command below.",
+      "millrace leaders elect --unclean {topic}"),
   NO_LEADER(
       Severity.CRITICAL,
       "partitions without a leader",

@@ -60,11 +60,25 @@ final class RepairRule {
     return broker != null && broker.storage().isOffline(topic.id(), state.partition());
   }
 
+  /** Whether the topic's config or an operator allows this replica to lead without all records. */
+  static boolean mayLoseRecords(MetadataImage image, TopicImage topic, PartitionImage state, int self) {
+    return image.allowsUncleanElection(topic.name())
+        || (state.loss().accepted() && state.isr().equals(List.of(self)));
+  }
+
+  /**
+   * Whether a log without intact segments may continue at its former end. Beside any other copy, such a
+   * log would look complete, and its start would delete the records of that copy.
+   */
+  static boolean maySkipLostOffsets(PartitionImage state) {
+    return state.replicas().size() == 1 && !state.remote().isActive();
+  }
+
   /**
    * What to do with the log of an offline replica. It is rebuilt only while another replica leads:
    * if the in-sync replicas are down, they may never come back, and this may be the only copy.
    *
-   * @param mayLoseRecords whether the topic allows unclean elections
+   * @param mayLoseRecords see {@link #mayLoseRecords}
    */
   static Repair repair(PartitionImage state, int self, boolean mayLoseRecords) {
     if (state.hasLeader()) {

@@ -99,7 +99,8 @@ final class ReplicaRepairs {
             : new Damaged(id, now.partition(), new EpochTimer(context), Attempt.NONE);
     states.set(damaged);
     try {
-      PartitionLog log = repair(damaged, state, image.allowsUncleanElection(id.topic()), damage);
+      boolean mayLoseRecords = RepairRule.mayLoseRecords(image, topic, state, context.nodeId());
+PartitionLog log = repair(damaged, state, mayLoseRecords, damage);
       if (log != null) {
         serve.accept(log, state);
       }
@@ -118,13 +119,16 @@ final class ReplicaRepairs {
       case WAIT -> null;
       case REBUILD ->
           damaged.led().isLedForLong(state) ? logs.rebuild(damaged.id(), configOf(damaged)) : null;
-      case RESUME -> mayLoseRecords ? resumeOrRebuild(damaged) : resume(damaged, damage);
+      case RESUME -> mayLoseRecords ? resumeOrRebuild(damaged, state) : resume(damaged, damage);
     };
   }
 
-  private PartitionLog resumeOrRebuild(Damaged damaged) {
+  private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
-    return log != null ? log : logs.rebuild(damaged.id(), configOf(damaged));
+    if (log != null) {
+return log;
+}
+return RepairRule.maySkipLostOffsets(state) ? logs.rebuildOnlyCopy(damaged.id(), configOf(damaged)) : logs.rebuild(damaged.id(), configOf(damaged));
   }
 
   private @Nullable PartitionLog resume(Damaged damaged, String damage) {
@@ -136,7 +140,7 @@ final class ReplicaRepairs {
       states.set(damaged.after(Attempt.END_MISSING));
       LOG.error(
           "partition stays offline: its last in-sync replica is damaged here. To continue with what"
-              + " other replicas or this one have left, set unclean.leader.election.enable=true on"
+              + " other replicas or this one have left, run 'millrace leaders elect --unclean' for"
               + " the topic. This replica then loses the damaged segment and all later ones; their"
               + " files move to a subdirectory former.N. partition={} damage={}",
           damaged.id(),

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -461,6 +462,16 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized PartitionLog rebuild(TopicPartitionId id, LogConfig config) {
+return rebuildLog(id, config, /* isOnlyCopy= */ false);
+}
+
+@Internal
+@Override
+public synchronized PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {
+return rebuildLog(id, config, /* isOnlyCopy= */ true);
+}
+
+private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean isOnlyCopy) {
     if (closed) {
       throw new LogStorageException("the logs are closed");
     }
@@ -469,7 +480,7 @@ public final class DirectoryLogManager implements LogManager {
     }
     if (unopened.get(id) instanceof Refused found && found.damage() != null) {
       PartitionLog log =
-          found.runtime().catalog().rebuild(id, config, found.damage(), found.known());
+          found.runtime().catalog().rebuild(id, config, found.damage(), found.known(), isOnlyCopy);
       unopened.remove(id);
       return log;
     }
@@ -477,7 +488,7 @@ public final class DirectoryLogManager implements LogManager {
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
       LogDamage damage = log == null ? null : log.firstDamage();
       if (log != null && damage != null && log.id().equals(id) && log.isOffline()) {
-        return served.runtime().catalog().rebuild(id, config, damage, log.lastCheckpointEntry());
+        return served.runtime().catalog().rebuild(id, config, damage, log.lastCheckpointEntry(), isOnlyCopy);
       }
     }
     throw new LogStorageException("log " + id + " is not damaged, or still in service");

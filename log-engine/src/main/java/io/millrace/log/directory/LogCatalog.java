@@ -337,12 +337,13 @@ final class LogCatalog {
    * found damaged again.
    *
    * @param known the log's checkpoint entry, or null
+   * @param isOnlyCopy whether a log that begins empty continues at its former end
    */
   SegmentedLog rebuild(
       TopicPartitionId id,
       LogConfig logConfig,
       LogDamage damage,
-      OffsetsCheckpoint.@Nullable Entry known) {
+      OffsetsCheckpoint.@Nullable Entry known, boolean isOnlyCopy) {
     String name = id.directoryName();
     OffsetsCheckpoint.Entry former = known == null ? OffsetsCheckpoint.Entry.unknown(id) : known;
     boolean compacted = logConfig.compaction().enabled() || former.cleanedTo() > former.logStart();
@@ -358,7 +359,10 @@ final class LogCatalog {
       PartitionMetadata.write(storage, id);
       LogRecovery.RecoveredLog kept =
           compacted ? null : keepBefore(damage.offset(), logConfig, former);
-      LogState state = stateOf(id, logConfig, kept == null ? keepNothing(id, logConfig) : kept);
+      if (kept == null) {
+kept = isOnlyCopy ? keepOnlyEnd(former, logConfig) : keepNothing(id, logConfig);
+}
+LogState state = stateOf(id, logConfig, kept);
       storage.syncDirectory("");
       SegmentedLog log = new SegmentedLog(state, appendLoop, host);
       logs.put(name, log);
@@ -498,7 +502,18 @@ final class LogCatalog {
     return recover(OffsetsCheckpoint.Entry.unknown(id), logConfig);
   }
 
-  private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
+  private LogRecovery.RecoveredLog keepOnlyEnd(OffsetsCheckpoint.Entry former, LogConfig logConfig) throws IOException {
+String name = former.id().directoryName();
+storage.delete(AtomicFile.join(name, LogDamage.FILE));
+takeOutFrom(0, name);
+OffsetsCheckpoint.Entry empty = OffsetsCheckpoint.Entry.startingAt(former.id(), Math.max(former.recoveryPoint(), former.logStart()));
+// With the former log start, the log would seem to lack its oldest segments after a crash.
+checkpointer.remember(empty);
+checkpointer.writeEntry(empty);
+return recover(empty, logConfig);
+}
+
+private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
       throws IOException {
     return new LogRecovery(storage, known.id(), logConfig, false, known, 0, clock.wallMillis())
         .recover(producerBudget);

@@ -133,4 +133,17 @@ public final class Partitions {
       MetadataImage image, TopicImage topic, PartitionImage state) {
     return state.lost() && !mayLoseRecords(image, topic, state);
   }
+
+  /** Whether the last in-sync replica is offline, although its broker and all disks there work. */
+  @Internal
+  public static boolean isLastCopyUnreadable(MetadataImage image, TopicImage topic, PartitionImage state) {
+    if (state.hasLeader() || state.isr().size() > 1 || !state.eligible().isEmpty()) {
+      return false;
+    }
+    BrokerImage broker = image.cluster().broker(state.isr().get(0));
+    return broker != null
+        && broker.isActive()
+        && broker.storage().failedDirectories() == 0
+        && broker.storage().isOffline(topic.id(), state.partition());
+  }
 }

@@ -81,9 +81,20 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
   private static PartitionImage elect(
       MetadataImage image, TopicImage topic, PartitionImage state, boolean unclean) {
     return unclean
-        ? LeaderElector.electAny(state, alive(image, topic, state))
+        ? electUncleanly(image, topic, state)
         : LeaderElector.electPreferred(
             state, Partitions.serving(image, topic, state).and(id -> !image.isSlow(id)));
+  }
+
+  /**
+   * A damaged last copy cannot lead yet, so only the consent to the loss is recorded. Its broker
+   * then repairs the log, and the report of that repair elects the replica.
+   */
+  private static PartitionImage electUncleanly(MetadataImage image, TopicImage topic, PartitionImage state) {
+    PartitionImage next = LeaderElector.electAny(state, alive(image, topic, state));
+    return Partitions.isLastCopyUnreadable(image, topic, next) && !next.loss().accepted()
+        ? next.asLost(next.isr()).withLoss(next.loss().accept())
+        : next;
   }
 
   /** Unlike {@link Partitions#serving}, this accepts the replicas of a lost partition too. */

@@ -1,5 +1,6 @@
 package io.millrace.metadata.request;
 
+import io.millrace.metadata.image.BrokerStorage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.MetadataImage;
@@ -61,7 +62,28 @@ class ElectLeadersTest {
     assertThat(after.leaderEpoch()).isGreaterThan(partition(twoIsBack, 0).leaderEpoch());
   }
 
-  private List<ErrorCode> errors(
+  @Test
+void uncleanElectionOfADamagedLastCopy_acceptsTheLoss_unlessADiskHasFailed() {
+MetadataImage alone = Images.withoutEligible(Images.fenced(image, 2));
+var offline = Map.of(Objects.requireNonNull(image.topics().topic("t")).id(), List.of(0));
+List<Partition> first = List.of(new Partition("t", 0));
+assertThat(errors(reported(alone, new BrokerStorage(true, 1, offline)), true, first)).containsExactly(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+
+MetadataImage damaged = reported(alone, new BrokerStorage(true, 0, offline));
+MetadataImage accepted = Images.after(damaged, new ElectLeaders(true, first).decide(damaged, context));
+assertThat(partition(accepted, 0).loss().accepted()).isTrue();
+
+PartitionImage repaired = partition(reported(accepted, BrokerStorage.WELL), 0);
+assertThat(repaired.leader()).isEqualTo(1);
+assertThat(repaired.loss().accepted()).as("the consent covers no later loss").isFalse();
+}
+
+private MetadataImage reported(MetadataImage now, BrokerStorage storage) {
+long epoch = Objects.requireNonNull(now.cluster().broker(1)).epoch();
+return Images.after(now, new ReportStorage(1, epoch, storage).decide(now, context));
+}
+
+private List<ErrorCode> errors(
       MetadataImage now, boolean unclean, @Nullable List<Partition> partitions) {
     return new ElectLeaders(unclean, partitions)
         .decide(now, context).response().partitions().stream()

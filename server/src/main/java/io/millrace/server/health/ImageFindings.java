@@ -1,5 +1,6 @@
 package io.millrace.server.health;
 
+import io.millrace.metadata.placement.Partitions;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.NodeRules;
@@ -64,7 +65,7 @@ final class ImageFindings {
       found.addAll(
           find(Check.PARTITION_LOST, topic, state -> state.lost() && !state.loss().accepted()));
       found.addAll(
-          find(Check.LAST_COPY_UNREADABLE, topic, state -> isUnreadable(image, topic, state)));
+          find(Check.LAST_COPY_UNREADABLE, topic, state -> Partitions.isLastCopyUnreadable(image, topic, state)));
       found.addAll(rules.judge(topic(settings, topic)));
       String violation = policy.violation(image.configs(), topic);
       if (violation != null) {
@@ -94,18 +95,6 @@ final class ImageFindings {
     }
     String cause = topic.name() + " (" + Phrases.count(count, "partition") + ")";
     return List.of(check.found(Subject.ofTopic(topic.name()), count, cause));
-  }
-
-  /** A broker that is down, or a disk that is full, can return with all records. */
-  private static boolean isUnreadable(MetadataImage image, TopicImage topic, PartitionImage state) {
-    if (state.hasLeader() || state.isr().size() > 1 || !state.eligible().isEmpty()) {
-      return false;
-    }
-    BrokerImage broker = image.cluster().broker(state.isr().get(0));
-    return broker != null
-        && broker.isActive()
-        && broker.storage().failedDirectories() == 0
-        && broker.storage().isOffline(topic.id(), state.partition());
   }
 
   /** Localhost is fine as long as all brokers use it. */

@@ -29,7 +29,7 @@ public final class ReusedOffsets {
 
   public static void warn(PrintWriter out, Admin admin, Set<TopicPartition> partitions) {
     out.println(
-        "New records take the offsets of the lost ones, and groups and queues keep their positions.");
+        "New records can take the offsets of the lost ones, and groups and queues keep their positions.");
     out.println(
         "A group that has read lost records can skip as many new ones. To prevent that, stop it and run:");
     out.println(

@@ -1,5 +1,6 @@
 package io.millrace.tools.leaders;
 
+import java.util.concurrent.TimeUnit;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -87,20 +88,21 @@ final class LeadersElectCommand implements Callable<Integer> {
                 : "Every partition has its preferred leader.");
         return ExitCode.OK;
       }
-      boolean needsAnswer = kind.unclean && !confirmation.hasYes();
+      DamagedLastCopies damaged = new DamagedLastCopies(cluster, admin, kind.unclean ? due : Map.of());
+boolean needsAnswer = kind.unclean && !confirmation.hasYes();
       if (needsAnswer) {
-        showLoss(admin, due);
+        showLoss(admin, due, damaged);
       }
       if (kind.unclean) {
         ReusedOffsets.warn(console.err(), admin, due.keySet());
       }
       if (confirmation.isDryRun()) {
-        return preview(due);
+        return preview(due, damaged);
       }
       if (needsAnswer) {
         confirm();
       }
-      return elect(admin, due);
+      return elect(admin, due, damaged);
     }
   }
 
@@ -120,7 +122,7 @@ final class LeadersElectCommand implements Callable<Integer> {
    * Shows the replicas that can become leaders. How many records they lack is unknown, because the
    * brokers that have them are down.
    */
-  private void showLoss(Admin admin, Map<TopicPartition, PartitionDescription> due) {
+  private void showLoss(Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
     Map<Integer, Map<TopicPartition, Long>> sizes = sizes(admin, due);
     Map<TopicPartition, PartitionReassignment> moving =
         cluster.await(admin.listPartitionReassignments());
@@ -132,7 +134,10 @@ final class LeadersElectCommand implements Callable<Integer> {
                   ? ids(state.inSyncReplicas()) + " (down)"
                   : "none (lost)";
           List<Integer> candidates = candidates(state, moving.get(partition));
-          if (candidates.isEmpty()) {
+          if (damaged.contains(partition)) {
+String last = ids(state.inSyncReplicas());
+table.row(partition, last + " (damaged)", last, "-");
+} else if (candidates.isEmpty()) {
             table.row(partition, inSync, "none, all are down", "-");
           }
           for (int id : candidates) {
@@ -149,6 +154,9 @@ final class LeadersElectCommand implements Callable<Integer> {
             The other replicas set them aside when they return. The number of lost records is
             unknown while those brokers are down.""";
     warning.lines().forEach(console.err()::println);
+if (due.keySet().stream().anyMatch(damaged::contains)) {
+console.err().println("A damaged replica loses the damaged segment and all later ones, or all if it is compacted.");
+}
     console.err().flush();
   }
 
@@ -205,15 +213,22 @@ final class LeadersElectCommand implements Callable<Integer> {
     }
   }
 
-  private int elect(Admin admin, Map<TopicPartition, PartitionDescription> due) {
+  private int elect(Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
     Map<TopicPartition, CompletableFuture<Boolean>> answers =
         admin.electLeaders(due.keySet(), kind.unclean);
-    int elected = 0;
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
+int elected = 0;
     List<String> failures = new ArrayList<>();
     for (TopicPartition partition : due.keySet()) {
       String failure = null;
       try {
-        elected += cluster.await(answers.get(partition)) ? 1 : 0;
+        boolean isAccepted = cluster.await(answers.get(partition));
+if (damaged.contains(partition) && !damaged.awaitLeader(partition, deadlineNanos)) {
+failure = "the loss in " + partition + " is accepted, but its broker has not opened the log within " + cluster.timeoutMs() + " ms; see the log of that broker";
+failures.add(failure);
+} else if (isAccepted) {
+elected++;
+}
       } catch (MillraceException e) {
         failure = e.getMessage();
         failures.add(String.valueOf(failure));
@@ -244,11 +259,11 @@ final class LeadersElectCommand implements Callable<Integer> {
     return brokers.stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
-  private int preview(Map<TopicPartition, PartitionDescription> due) {
+  private int preview(Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
     List<String> changes = new ArrayList<>();
     due.forEach(
         (partition, state) -> {
-          String obstacle = obstacle(state);
+          String obstacle = damaged.contains(partition) ? null : obstacle(state);
           if (obstacle == null) {
             changes.add("elect a leader of " + partition);
           } else {
