@@ -10,7 +10,7 @@ import java.util.List;
  * @param full whether it is out of service only because the disk is full, so that it can be
  *     reopened
  * @param totalBytes the size of its file system, -1 when not known
- * @param usableBytes what is left of it, -1 when not known
+ * @param usableBytes what is left of it, -1 when not known; 0 while no files can be created
  * @param scrubPercent how far the current round of the background check is, 0 to 100; -1 when the
  *     check is off
  * @param logs the logs in it, as far as they are known

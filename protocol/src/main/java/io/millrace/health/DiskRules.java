@@ -1,5 +1,6 @@
 package io.millrace.health;
 
+import io.millrace.api.Internal;
 import java.util.Optional;
 
 /** Judges a log directory. */
@@ -47,11 +48,19 @@ public final class DiskRules {
         .found(Subject.ofNode(broker), path + " on broker " + broker + " has space again")
         .withAdvice(
             "Wait until the broker has opened the directory. If this lasts, read its log, and"
-                + " check whether the disk has run out of inodes ('df -i') or reached a quota.",
+                + " check whether the disk has reached a quota.",
             "millrace cluster status --wait-s 300");
   }
 
-  /** Freeing just the amount that is shown must be enough. */
+  /** A directory that has free bytes, but takes no new files. */
+@Internal
+public static Finding outOfInodes(int broker, String path) {
+return Check.DISK_OFFLINE
+.found(Subject.ofNode(broker), path + " on broker " + broker + " is full: it has run out of inodes or reached a quota")
+.withAdvice("Check the disk with 'df -i'. Remove files of other programs, delete and purge topics, or enlarge the disk. The directory then returns by itself.", "millrace cluster status --wait-s 300");
+}
+
+/** Freeing just the amount that is shown must be enough. */
   private static String roundedUp(long bytes) {
     return (long) Math.ceil(bytes / MIB) + " MiB";
   }

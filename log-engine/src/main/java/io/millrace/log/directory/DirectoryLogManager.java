@@ -236,7 +236,7 @@ public final class DirectoryLogManager implements LogManager {
     Map<String, String> unread = new HashMap<>(failedAtStart);
     for (Served served : directories) {
       if (served.runtime().isUnread()) {
-        unread.put(served.runtime().root(), "its disk is full; free some space");
+        unread.put(served.runtime().root(), "its disk is full; free some space, or inodes if 'df -i' shows none");
       }
     }
     return unread;
@@ -793,7 +793,8 @@ private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean i
         return;
       }
       try {
-        opener.open(fresh);
+        old.requireRoomForFiles();
+opener.open(fresh);
         for (var found : opener.unopened().entrySet()) {
           Refused log = found.getValue();
           if (log.damage() == null && !old.isUnread() && !unopened.containsKey(found.getKey())) {

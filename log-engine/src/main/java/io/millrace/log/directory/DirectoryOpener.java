@@ -286,7 +286,8 @@ final class DirectoryOpener {
 
   private static boolean isLeftover(String name) {
     return DELETED_NAME.matcher(name).matches()
-        || name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
+        || name.equals(FileProbe.DIRECTORY)
+|| name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 

@@ -188,7 +188,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     long usable = -1;
     try {
       total = storage.totalBytes();
-      usable = storage.usableBytes();
+      usable = space.refusesFiles() ? 0 : storage.usableBytes();
     } catch (IOException e) {
       LOG.debug("cannot read the size of the file system path={}", root(), e);
     }
@@ -214,7 +214,15 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     return full;
   }
 
-  /** Call instead of opening the directory, which then waits for space without any logs. */
+  /** Fails if this full directory cannot take new files yet. Flush loop. */
+void requireRoomForFiles() throws IOException {
+space.setRefusesFiles(!FileProbe.canCreateFiles(storage));
+if (space.refusesFiles()) {
+throw new DiskFullException("the disk is full: it has run out of inodes or reached a quota", null);
+}
+}
+
+/** Call instead of opening the directory, which then waits for space without any logs. */
   void markFullAtStart(DiskFullException cause) {
     isUnread = true;
     full = true;

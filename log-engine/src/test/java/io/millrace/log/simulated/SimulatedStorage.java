@@ -76,6 +76,7 @@ public final class SimulatedStorage implements LogStorage {
   private @Nullable String readOnly;
   private long limit = Long.MAX_VALUE;
   private long foreignBytes;
+private long inodeLimit = Long.MAX_VALUE;
 
   /** At least the size of all files, so that a write far below the limit need not add them up. */
   private long mostUsedBytes;
@@ -159,7 +160,23 @@ public final class SimulatedStorage implements LogStorage {
     }
   }
 
-  /** The disk is full once its files have this many bytes. */
+  /** Only this many more files and directories can be created, unless others are deleted. */
+public void leaveInodes(int free) {
+inodeLimit = inodesOf(root) + free;
+}
+
+private static long inodesOf(Node node) {
+return node instanceof Directory directory ? 1 + directory.names.values().stream().mapToLong(SimulatedStorage::inodesOf).sum() : 1;
+}
+
+private void createIfAbsent(String path, Node node) throws IOException {
+if (inodeLimit != Long.MAX_VALUE && !exists(path) && inodesOf(root) >= inodeLimit) {
+throw new DiskFullException(name + "/" + path + ": No space left on device", null);
+}
+parent(path).names.putIfAbsent(last(path), node);
+}
+
+/** The disk is full once its files have this many bytes. */
   public void limitBytes(long bytes) {
     limit = bytes;
   }
@@ -482,7 +499,7 @@ public final class SimulatedStorage implements LogStorage {
   @Override
   public void createDirectory(String path) throws IOException {
     change();
-    parent(path).names.putIfAbsent(last(path), new Directory());
+    createIfAbsent(path, new Directory());
   }
 
   @Override
@@ -496,7 +513,7 @@ public final class SimulatedStorage implements LogStorage {
         throw new AccessDeniedException(name + "/" + path);
       }
       change();
-      parent(path).names.putIfAbsent(last(path), new Content());
+      createIfAbsent(path, new Content());
     }
     return new Handle(path, content(path), incarnation);
   }

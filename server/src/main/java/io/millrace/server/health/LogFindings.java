@@ -48,12 +48,14 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
                 Subject.ofNode(nodeId),
                 "Broker " + nodeId + " may have lost records with its journal; see " + note));
       }
-      if (one.hasRoomAgain()) {
-        out.accept(DiskRules.reopening(nodeId, one.path()));
-        continue;
-      }
-      trends.apply(one).judge(nodeId, one, out);
-    }
+      if (one.space().refusesFiles()) {
+out.accept(DiskRules.outOfInodes(nodeId, one.path()));
+} else if (one.hasRoomAgain()) {
+out.accept(DiskRules.reopening(nodeId, one.path()));
+} else {
+trends.apply(one).judge(nodeId, one, out);
+}
+}
   }
 
   public void replicas(Consumer<Finding> out) {
