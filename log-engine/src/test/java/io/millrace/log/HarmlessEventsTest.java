@@ -98,7 +98,37 @@ class HarmlessEventsTest {
     assertIntactFrom(8);
   }
 
-  private void assertIntactFrom(int start) {
+  @Test
+void oldestSegmentsThatAreRemovedWhileOpen_areReported_andClosedOnceTheStartHasMoved() throws IOException {
+fixture.reopen();
+int openBefore = fixture.disk.openFiles();
+remove("0+2?[.]log");
+
+fixture.commitAndCheckpoint();
+assertThat(fixture.log.lostStartEnd()).isEqualTo(4);
+assertThat(fixture.log.damage()).contains(segment(0), "hold their space");
+
+fixture.log.advanceLogStart(4);
+fixture.run();
+fixture.clock.advanceMillis(500);
+fixture.run();
+assertThat(fixture.disk.openFiles()).isEqualTo(openBefore - 2);
+fixture.crashAndReopen();
+assertIntactFrom(4);
+}
+
+@Test
+void directoryThatIsMovedAwayForAWhile_losesNoRecord() throws IOException {
+fixture.reopen();
+
+fixture.disk.rename("orders-3", "elsewhere");
+fixture.commitAndCheckpoint();
+fixture.disk.rename("elsewhere", "orders-3");
+
+assertIntactFrom(0);
+}
+
+private void assertIntactFrom(int start) {
     assertThat(fixture.manager.offlineDirectories()).isEmpty();
     fixture.append("new");
     assertThat(fixture.log.logStartOffset()).isEqualTo(start);

@@ -1,5 +1,7 @@
 package io.millrace.log.directory;
 
+import java.util.Collections;
+import java.util.Iterator;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -58,6 +60,9 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   /** Each of them holds the buffers and the producers of the log that it recovers. */
   private static final int MAX_OPENING_LOOPS = 7;
 
+/** The search for removed segments costs the append loop one system call for each log. */
+private static final int LOGS_PER_SEARCH = 200;
+
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
@@ -90,6 +95,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
+private Iterator<SegmentedLog> toSearch = Collections.emptyIterator();
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
   private final Set<Segment> awaitingRemoval = new LinkedHashSet<>();
   private volatile boolean stopped;
@@ -482,6 +488,7 @@ throw new DiskFullException("the disk is full: it has run out of inodes or reach
           if (isOnline() && !stopped) {
             try {
               writeCheckpoint();
+findRemovedSegments();
             } finally {
               scheduleCheckpoint(); // even if this one failed
             }
@@ -490,7 +497,19 @@ throw new DiskFullException("the disk is full: it has run out of inodes or reach
         intervalNanos);
   }
 
-  private void takeSegmentCheckpoints() {
+  private void findRemovedSegments() {
+if (!toSearch.hasNext()) {
+toSearch = logs().iterator();
+}
+for (int i = 0; i < LOGS_PER_SEARCH && toSearch.hasNext(); i++) {
+toSearch.next().findRemovedStart();
+}
+if (!toSearch.hasNext()) {
+toSearch = Collections.emptyIterator(); // a used iterator keeps its last log in memory
+}
+}
+
+private void takeSegmentCheckpoints() {
     if (isOnline() && !stopped) {
       if (!toWrite.isEmpty()) {
         writeAll();

@@ -495,7 +495,29 @@ final class LogTrimmer {
     return expired;
   }
 
-  /** A file that disappears while the node runs is no reason to take the whole disk offline. */
+  /**
+ * Treats oldest segments whose files were removed as a start would. Otherwise their descriptors
+ * would hold the space unnoticed until the retention ends.
+ */
+void findRemovedStart() throws IOException {
+List<Segment> segments = state.segments.from(Math.max(state.offsets.logStartAcquire(), state.firstStoredOffset));
+if (segments.size() == 1 || state.cleaning.busy || state.cleaning.swap != null) {
+return;
+}
+int missing = 0;
+while (missing < segments.size() && isRemovedByHand(segments.get(missing))) {
+missing++;
+}
+// If all files are missing, the directory may only have been moved or unmounted.
+if (missing > 0 && missing < segments.size()) {
+state.firstStoredOffset = segments.get(missing).baseOffset();
+LOG.warn("the oldest segments were removed while they were open. Their space is freed when the log"
++ " starts after them or is rebuilt; see docs/reference/files.md path={} from={} to={}",
+state.path(), state.offsets.logStartAcquire(), state.firstStoredOffset);
+}
+}
+
+/** A file that disappears while the node runs is no reason to take the whole disk offline. */
   private boolean isRemovedByHand(Segment segment) throws IOException {
     return !state.storage.exists(pathOf(segment));
   }
@@ -608,9 +630,8 @@ final class LogTrimmer {
   private void remove(Segment segment) throws IOException {
     segment.markDeleted();
     long delayMs = state.config.fileDeleteDelayMs();
-    host.removeLater(
-        segment,
-        segment.nextOffset() <= evictedEnd ? Math.min(delayMs, EVICTED_DELETE_DELAY_MS) : delayMs);
+    boolean isUrgent = segment.nextOffset() <= evictedEnd || state.isRemovedButOpen(segment);
+host.removeLater(segment, isUrgent ? Math.min(delayMs, EVICTED_DELETE_DELAY_MS) : delayMs);
   }
 
   /**
