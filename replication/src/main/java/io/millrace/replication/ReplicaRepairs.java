@@ -48,7 +48,9 @@ final class ReplicaRepairs {
     LostStarts lostStarts = new LostStarts(context, logs);
     for (Open open : states.all(Open.class)) {
       String damage = open.partition().log().damage();
-      if (damage != null && !open.isOffline()) {
+      if (damage == null) {
+open.partition().reviewFutureEpoch();
+} else if (!open.isOffline()) {
         leaveServiceIfPossible(image, open, damage, lostStarts);
       }
     }

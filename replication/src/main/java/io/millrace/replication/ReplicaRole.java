@@ -208,20 +208,10 @@ final class ReplicaRole {
     if (needsNewLogIn(state.leaderEpoch())) {
       return;
     }
-    if (state.leader() == context.nodeId()
-        && log.latestEpoch() > state.leaderEpoch()
-        && log.damage() == null) {
-      // No checksum covers the epoch of a batch. This log would reject every write. As the last
-      // in-sync replica, it returns marked as damaged, and serves only consumers.
-      log.markOutdated(
-          "this log has leader epoch "
-              + log.latestEpoch()
-              + ", but the partition has reached only "
-              + state.leaderEpoch()
-              + ". Its last batch is damaged, or the metadata was restored from a backup");
-      return;
-    }
-    if (state.leader() != context.nodeId() || tier.canLead()) {
+    if (state.leader() == context.nodeId() && !settleFutureEpoch(state.leaderEpoch())) {
+return;
+}
+if (state.leader() != context.nodeId() || tier.canLead()) {
       onRole.accept(become(role, state));
       return;
     }
@@ -231,7 +221,42 @@ final class ReplicaRole {
     leadAfterUploaded(state);
   }
 
-  private void leadAfterUploaded(PartitionImage state) {
+  /** Looks at a future epoch again, because deleting records also removes the note of the damage. */
+void reviewFutureEpoch() {
+if (isServing() && role instanceof LeaderPartition leader) {
+boolean unused = settleFutureEpoch(leader.leaderEpoch());
+}
+}
+
+/**
+ * A log with an epoch that the partition has not reached rejects every write. That epoch is
+ * forgotten once no record is left. Until then the log is marked as damaged. As the last in-sync
+ * replica, it returns with that mark, and serves only consumers.
+ *
+ * @return false if the log has left service
+ */
+private boolean settleFutureEpoch(int leaderEpoch) {
+if (log.latestEpoch() <= leaderEpoch || log.damage() != null) {
+return true;
+}
+if (log.logStartOffset() == log.logEndOffset()) {
+log.truncateTo(log.logEndOffset()); // removes only the epoch
+if (role.leaderEpoch() == leaderEpoch) {
+log.startEpoch(leaderEpoch);
+}
+return true;
+}
+// No checksum covers the epoch of a batch.
+log.markOutdated(
+"this log has leader epoch "
++ log.latestEpoch()
++ ", but the partition has reached only "
++ leaderEpoch
++ ". Its last batch is damaged, or the metadata was restored from a backup");
+return false;
+}
+
+private void leadAfterUploaded(PartitionImage state) {
     tier.prepareLeadership()
         .whenComplete(
             (restart, failure) -> {

@@ -1,5 +1,6 @@
 package io.millrace.server.health;
 
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.api.Internal;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
@@ -79,6 +80,12 @@ trends.apply(one).judge(nodeId, one, out);
 
   private Finding damaged(TopicPartitionId id, String damage) {
     String name = id.directoryName();
+if (leadsWithFutureEpoch(id)) {
+return Check.REPLICA_DAMAGED.found(Subject.ofReplica(nodeId, id.topic()),
+name + " refuses writes on broker " + nodeId + ", because its log has a leader epoch that the partition has not reached")
+.withAdvice("Start any other replica. If there is none, copy the records that you need, and run 'millrace topics truncate --all' for that partition. Writes then resume by themselves.",
+"millrace topics describe {topic}");
+}
     // A note from before an undelete can have the name of another topic, which must stay hidden.
     boolean namesThisLog = damage.contains("/" + name + "/") || damage.contains("/" + name + " ");
     return Check.REPLICA_DAMAGED.found(
@@ -86,7 +93,14 @@ trends.apply(one).judge(nodeId, one, out);
         name + " is damaged on broker " + nodeId + (namesThisLog ? ": " + damage : ""));
   }
 
-  private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
+  private boolean leadsWithFutureEpoch(TopicPartitionId id) {
+PartitionLog log = logs.log(id);
+int epoch = log == null ? -1 : log.latestEpoch(); // read first, because both epochs can rise
+PartitionImage state = image.get().topics().partition(id.topicId(), id.partition());
+return state != null && state.leader() == nodeId && epoch > state.leaderEpoch();
+}
+
+private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
     long bytes = ofTopic.stream().mapToLong(SetAsideLog::bytes).sum();
     return Check.STRAY_LOGS.found(
         Subject.ofReplica(nodeId, topic),
