@@ -504,7 +504,7 @@ LogState state = stateOf(id, logConfig, kept);
 
   private LogRecovery.RecoveredLog keepOnlyEnd(OffsetsCheckpoint.Entry former, LogConfig logConfig) throws IOException {
 String name = former.id().directoryName();
-storage.delete(AtomicFile.join(name, LogDamage.FILE));
+LogDamage.forget(storage, name);
 takeOutFrom(0, name);
 OffsetsCheckpoint.Entry empty = OffsetsCheckpoint.Entry.startingAt(former.id(), Math.max(former.recoveryPoint(), former.logStart()));
 // With the former log start, the log would seem to lack its oldest segments after a crash.

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
@@ -31,7 +32,9 @@ public record LogDamage(long offset, String what) {
         storage, directory, FILE, (offset + " " + what).getBytes(StandardCharsets.UTF_8));
   }
 
-  static void forget(LogStorage storage, String directory) throws IOException {
+  /** Durable after the next sync of the directory. */
+@Internal
+public static void forget(LogStorage storage, String directory) throws IOException {
     storage.delete(AtomicFile.join(directory, FILE));
   }
 
