@@ -71,6 +71,7 @@ class ErasureRulesTest {
         .containsExactlyInAnyOrder(
             "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
             "TailCopy.step", // its own unfinished copy
+            "FileProbe.canCreateFiles", // its own empty files
             "DirectoryOpener.recover", // a placeholder without records
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "SetAsideLogs.moveBack", // the rest remove single files
