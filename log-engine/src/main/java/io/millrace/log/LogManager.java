@@ -77,7 +77,7 @@ public interface LogManager {
 
   /**
    * As {@link #rebuild}, for a log that has no other copy. If no segment can be kept, the log starts
-   * at its last known end, so that new records do not take the offsets of lost records.
+   * at its last known end, which can be a few seconds old after a crash.
    */
   @Internal
   default PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {

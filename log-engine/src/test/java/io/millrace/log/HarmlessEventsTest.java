@@ -105,6 +105,8 @@ int openBefore = fixture.disk.openFiles();
 remove("0+2?[.]log");
 
 fixture.commitAndCheckpoint();
+assertThat(fixture.log.damage()).as("after one search").isNull();
+fixture.commitAndCheckpoint();
 assertThat(fixture.log.lostStartEnd()).isEqualTo(4);
 assertThat(fixture.log.damage()).contains(segment(0), "hold their space");
 
@@ -117,13 +119,16 @@ fixture.crashAndReopen();
 assertIntactFrom(4);
 }
 
-@Test
-void directoryThatIsMovedAwayForAWhile_losesNoRecord() throws IOException {
+@ParameterizedTest
+@ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log"})
+void filesThatReturnBeforeTheStartHasMoved_loseNoRecord(String path) throws IOException {
 fixture.reopen();
 
-fixture.disk.rename("orders-3", "elsewhere");
+fixture.disk.rename(path, "elsewhere");
 fixture.commitAndCheckpoint();
-fixture.disk.rename("elsewhere", "orders-3");
+fixture.commitAndCheckpoint();
+fixture.disk.rename("elsewhere", path);
+fixture.commitAndCheckpoint();
 
 assertIntactFrom(0);
 }

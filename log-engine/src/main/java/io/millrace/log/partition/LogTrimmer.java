@@ -54,6 +54,9 @@ final class LogTrimmer {
   private LocalTier.@Nullable StoreCheck storeCheck;
   private boolean checkingStore;
 
+/** Where the missing files ended in the last search; -1 if none was missing. */
+private long lastRemovedEnd = -1;
+
   /** See {@link SegmentedLog#followLogStart}. Set by any thread. */
   private volatile boolean followsLeader;
 
@@ -497,20 +500,28 @@ final class LogTrimmer {
 
   /**
  * Treats oldest segments whose files were removed as a start would. Otherwise their descriptors
- * would hold the space unnoticed until the retention ends.
+ * would hold the space unnoticed until the retention ends. Two searches must agree, because the operator may be replacing a file.
  */
 void findRemovedStart() throws IOException {
-List<Segment> segments = state.segments.from(Math.max(state.offsets.logStartAcquire(), state.firstStoredOffset));
+List<Segment> segments = state.segments.from(state.offsets.logStartAcquire());
 if (segments.size() == 1 || state.cleaning.busy || state.cleaning.swap != null) {
 return;
 }
+segments = state.segments.from(LogRecovery.firstStoredOffset(segments));
 int missing = 0;
 while (missing < segments.size() && isRemovedByHand(segments.get(missing))) {
 missing++;
 }
-// If all files are missing, the directory may only have been moved or unmounted.
-if (missing > 0 && missing < segments.size()) {
-state.firstStoredOffset = segments.get(missing).baseOffset();
+if (missing == segments.size()) {
+return; // the directory may only have been moved or unmounted
+}
+long end = segments.get(missing).baseOffset();
+boolean isConfirmed = missing > 0 && end == lastRemovedEnd;
+lastRemovedEnd = missing > 0 ? end : -1;
+if (end < state.firstStoredOffset) { // files were put back
+state.firstStoredOffset = end;
+} else if (isConfirmed && end > state.firstStoredOffset) {
+state.firstStoredOffset = end;
 LOG.warn("the oldest segments were removed while they were open. Their space is freed when the log"
 + " starts after them or is rebuilt; see docs/reference/files.md path={} from={} to={}",
 state.path(), state.offsets.logStartAcquire(), state.firstStoredOffset);
