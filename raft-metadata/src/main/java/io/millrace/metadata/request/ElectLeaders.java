@@ -72,8 +72,9 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
       if (topic != null && state != null && next != null && !next.equals(state)) {
         changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
       }
-      answers.add(
-          new PartitionResult(named.topic(), named.partition(), result(state, next, unclean)));
+      boolean awaitsRepair = unclean && topic != null && next != null && Partitions.isLastCopyUnreadable(image, topic, next);
+Result result = awaitsRepair ? Result.OK : result(state, next, unclean);
+answers.add(new PartitionResult(named.topic(), named.partition(), result));
     }
     return new ControlDecision<>(changes, new Response(answers));
   }

@@ -72,6 +72,7 @@ assertThat(errors(reported(alone, new BrokerStorage(true, 1, offline)), true, fi
 MetadataImage damaged = reported(alone, new BrokerStorage(true, 0, offline));
 MetadataImage accepted = Images.after(damaged, new ElectLeaders(true, first).decide(damaged, context));
 assertThat(partition(accepted, 0).loss().accepted()).isTrue();
+assertThat(errors(accepted, true, first)).as("repeated").containsExactly(ErrorCode.NONE);
 
 PartitionImage repaired = partition(reported(accepted, BrokerStorage.WELL), 0);
 assertThat(repaired.leader()).isEqualTo(1);

@@ -224,7 +224,8 @@ int elected = 0;
       try {
         boolean isAccepted = cluster.await(answers.get(partition));
 if (damaged.contains(partition) && !damaged.awaitLeader(partition, deadlineNanos)) {
-failure = "the loss in " + partition + " is accepted, but its broker has not opened the log within " + cluster.timeoutMs() + " ms; see the log of that broker";
+failure = "the loss in " + partition + " is accepted, but its broker has not opened the log within " + cluster.timeoutMs() + " ms; see the log of that broker. A broker of release 1.2.0 or earlier needs"
++ " unclean.leader.election.enable=true on the topic";
 failures.add(failure);
 } else if (isAccepted) {
 elected++;
