@@ -40,7 +40,7 @@ public final class DiskSpace {
   private volatile long reserveBytes;
   private volatile long segmentLimit = Long.MAX_VALUE;
   private volatile boolean isShort;
-private volatile boolean refusesFiles;
+  private volatile boolean refusesFiles;
   private final Set<TopicPartitionId> retentionRequests = ConcurrentHashMap.newKeySet();
 
   // Only the append loop uses these.
@@ -97,17 +97,19 @@ private volatile boolean refusesFiles;
     return isShort;
   }
 
-  /** Whether the last attempt to reopen the directory found free bytes, but could create no files. */
-public boolean refusesFiles() {
-return refusesFiles;
-}
+  /**
+   * Whether the last attempt to reopen the directory found free bytes, but could create no files.
+   */
+  public boolean refusesFiles() {
+    return refusesFiles;
+  }
 
-/** Called by the flush loop while the directory is offline. */
-public void setRefusesFiles(boolean refuses) {
-refusesFiles = refuses;
-}
+  /** Called by the flush loop while the directory is offline. */
+  public void setRefusesFiles(boolean refuses) {
+    refusesFiles = refuses;
+  }
 
-/** Asks for an early retention check, because a follower of this log is short of space. */
+  /** Asks for an early retention check, because a follower of this log is short of space. */
   public void requestRetention(TopicPartitionId log) {
     retentionRequests.add(log);
   }

@@ -76,8 +76,8 @@ public interface LogManager {
   PartitionLog rebuild(TopicPartitionId id, LogConfig config);
 
   /**
-   * As {@link #rebuild}, for a log that has no other copy. If no segment can be kept, the log starts
-   * at its last known end, which can be a few seconds old after a crash.
+   * As {@link #rebuild}, for a log that has no other copy. If no segment can be kept, the log
+   * starts at its last known end, which can be a few seconds old after a crash.
    */
   @Internal
   default PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {

@@ -99,41 +99,42 @@ class HarmlessEventsTest {
   }
 
   @Test
-void oldestSegmentsThatAreRemovedWhileOpen_areReported_andClosedOnceTheStartHasMoved() throws IOException {
-fixture.reopen();
-int openBefore = fixture.disk.openFiles();
-remove("0+2?[.]log");
+  void oldestSegmentsThatAreRemovedWhileOpen_areReported_andClosedOnceTheStartHasMoved()
+      throws IOException {
+    fixture.reopen();
+    int openBefore = fixture.disk.openFiles();
+    remove("0+2?[.]log");
 
-fixture.commitAndCheckpoint();
-assertThat(fixture.log.damage()).as("after one search").isNull();
-fixture.commitAndCheckpoint();
-assertThat(fixture.log.lostStartEnd()).isEqualTo(4);
-assertThat(fixture.log.damage()).contains(segment(0), "hold their space");
+    fixture.commitAndCheckpoint();
+    assertThat(fixture.log.damage()).as("after one search").isNull();
+    fixture.commitAndCheckpoint();
+    assertThat(fixture.log.lostStartEnd()).isEqualTo(4);
+    assertThat(fixture.log.damage()).contains(segment(0), "hold their space");
 
-fixture.log.advanceLogStart(4);
-fixture.run();
-fixture.clock.advanceMillis(500);
-fixture.run();
-assertThat(fixture.disk.openFiles()).isEqualTo(openBefore - 2);
-fixture.crashAndReopen();
-assertIntactFrom(4);
-}
+    fixture.log.advanceLogStart(4);
+    fixture.run();
+    fixture.clock.advanceMillis(500);
+    fixture.run();
+    assertThat(fixture.disk.openFiles()).isEqualTo(openBefore - 2);
+    fixture.crashAndReopen();
+    assertIntactFrom(4);
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log"})
-void filesThatReturnBeforeTheStartHasMoved_loseNoRecord(String path) throws IOException {
-fixture.reopen();
+  @ParameterizedTest
+  @ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log"})
+  void filesThatReturnBeforeTheStartHasMoved_loseNoRecord(String path) throws IOException {
+    fixture.reopen();
 
-fixture.disk.rename(path, "elsewhere");
-fixture.commitAndCheckpoint();
-fixture.commitAndCheckpoint();
-fixture.disk.rename("elsewhere", path);
-fixture.commitAndCheckpoint();
+    fixture.disk.rename(path, "elsewhere");
+    fixture.commitAndCheckpoint();
+    fixture.commitAndCheckpoint();
+    fixture.disk.rename("elsewhere", path);
+    fixture.commitAndCheckpoint();
 
-assertIntactFrom(0);
-}
+    assertIntactFrom(0);
+  }
 
-private void assertIntactFrom(int start) {
+  private void assertIntactFrom(int start) {
     assertThat(fixture.manager.offlineDirectories()).isEmpty();
     fixture.append("new");
     assertThat(fixture.log.logStartOffset()).isEqualTo(start);

@@ -60,38 +60,38 @@ final class LogDamageTest {
 
   // ---- a missing end
 
-@Test
-void onlyCopyWithoutSegments_continuesAtItsEnd_whereverThePowerFails() throws IOException {
-boolean died = true;
-for (int changes = 0; died; changes++) {
-LogFixture fixture = eight();
-stop(fixture);
-for (long base = 0; base < 8; base += 2) {
-fixture.disk.delete(segment(base));
-}
-fixture.disk.syncDirectory("orders-3");
-fixture.reopenDirectory();
+  @Test
+  void onlyCopyWithoutSegments_continuesAtItsEnd_whereverThePowerFails() throws IOException {
+    boolean died = true;
+    for (int changes = 0; died; changes++) {
+      LogFixture fixture = eight();
+      stop(fixture);
+      for (long base = 0; base < 8; base += 2) {
+        fixture.disk.delete(segment(base));
+      }
+      fixture.disk.syncDirectory("orders-3");
+      fixture.reopenDirectory();
 
-fixture.disk.dieAfter(changes);
-try {
-fixture.manager.rebuildOnlyCopy(LogFixture.ID, fixture.config);
-died = false;
-} catch (SimulatedStorage.Dead expected) {
-// The next start finds what the rebuild has left.
-}
-fixture.disk.crash();
-fixture.reopenDirectory();
-if (!fixture.manager.damagedLogs().isEmpty()) {
-fixture.manager.rebuildOnlyCopy(LogFixture.ID, fixture.config);
-}
-fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
-fixture.append("new");
+      fixture.disk.dieAfter(changes);
+      try {
+        fixture.manager.rebuildOnlyCopy(LogFixture.ID, fixture.config);
+        died = false;
+      } catch (SimulatedStorage.Dead expected) {
+        // The next start finds what the rebuild has left.
+      }
+      fixture.disk.crash();
+      fixture.reopenDirectory();
+      if (!fixture.manager.damagedLogs().isEmpty()) {
+        fixture.manager.rebuildOnlyCopy(LogFixture.ID, fixture.config);
+      }
+      fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
+      fixture.append("new");
 
-assertThat(fixture.log.logStartOffset()).as("after %d changes", changes).isEqualTo(8);
-assertThat(fixture.values()).containsExactly("new");
-assertThat(fixture.log.damage()).isNull();
-}
-}
+      assertThat(fixture.log.logStartOffset()).as("after %d changes", changes).isEqualTo(8);
+      assertThat(fixture.values()).containsExactly("new");
+      assertThat(fixture.log.damage()).isNull();
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 70, 71, 72, 73, 74, 75, 76, 77, 78, 79, 80, 140, 1000})

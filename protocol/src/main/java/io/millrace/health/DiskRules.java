@@ -53,14 +53,18 @@ public final class DiskRules {
   }
 
   /** A directory that has free bytes, but takes no new files. */
-@Internal
-public static Finding outOfInodes(int broker, String path) {
-return Check.DISK_OFFLINE
-.found(Subject.ofNode(broker), path + " on broker " + broker + " is full: it has run out of inodes or reached a quota")
-.withAdvice("Check the disk with 'df -i'. Remove files of other programs, delete and purge topics, or enlarge the disk. The directory then returns by itself.", "millrace cluster status --wait-s 300");
-}
+  @Internal
+  public static Finding outOfInodes(int broker, String path) {
+    return Check.DISK_OFFLINE
+        .found(
+            Subject.ofNode(broker),
+            path + " on broker " + broker + " is full: it has run out of inodes or reached a quota")
+        .withAdvice(
+            "Check the disk with 'df -i'. Remove files of other programs, delete and purge topics, or enlarge the disk. The directory then returns by itself.",
+            "millrace cluster status --wait-s 300");
+  }
 
-/** Freeing just the amount that is shown must be enough. */
+  /** Freeing just the amount that is shown must be enough. */
   private static String roundedUp(long bytes) {
     return (long) Math.ceil(bytes / MIB) + " MiB";
   }

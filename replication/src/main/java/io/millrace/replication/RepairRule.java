@@ -61,14 +61,15 @@ final class RepairRule {
   }
 
   /** Whether the topic's config or an operator allows this replica to lead without all records. */
-  static boolean mayLoseRecords(MetadataImage image, TopicImage topic, PartitionImage state, int self) {
+  static boolean mayLoseRecords(
+      MetadataImage image, TopicImage topic, PartitionImage state, int self) {
     return image.allowsUncleanElection(topic.name())
         || (state.loss().accepted() && state.isr().equals(List.of(self)));
   }
 
   /**
-   * Whether a log without intact segments may continue at its former end. Beside any other copy, such a
-   * log would look complete, and its start would delete the records of that copy.
+   * Whether a log without intact segments may continue at its former end. Beside any other copy,
+   * such a log would look complete, and its start would delete the records of that copy.
    */
   static boolean maySkipLostOffsets(PartitionImage state) {
     return state.replicas().size() == 1 && !state.remote().isActive();

@@ -49,8 +49,8 @@ final class ReplicaRepairs {
     for (Open open : states.all(Open.class)) {
       String damage = open.partition().log().damage();
       if (damage == null) {
-open.partition().reviewFutureEpoch();
-} else if (!open.isOffline()) {
+        open.partition().reviewFutureEpoch();
+      } else if (!open.isOffline()) {
         leaveServiceIfPossible(image, open, damage, lostStarts);
       }
     }
@@ -102,7 +102,7 @@ open.partition().reviewFutureEpoch();
     states.set(damaged);
     try {
       boolean mayLoseRecords = RepairRule.mayLoseRecords(image, topic, state, context.nodeId());
-PartitionLog log = repair(damaged, state, mayLoseRecords, damage);
+      PartitionLog log = repair(damaged, state, mayLoseRecords, damage);
       if (log != null) {
         serve.accept(log, state);
       }
@@ -128,9 +128,11 @@ PartitionLog log = repair(damaged, state, mayLoseRecords, damage);
   private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
     if (log != null) {
-return log;
-}
-return RepairRule.maySkipLostOffsets(state) ? logs.rebuildOnlyCopy(damaged.id(), configOf(damaged)) : logs.rebuild(damaged.id(), configOf(damaged));
+      return log;
+    }
+    return RepairRule.maySkipLostOffsets(state)
+        ? logs.rebuildOnlyCopy(damaged.id(), configOf(damaged))
+        : logs.rebuild(damaged.id(), configOf(damaged));
   }
 
   private @Nullable PartitionLog resume(Damaged damaged, String damage) {

@@ -209,9 +209,9 @@ final class ReplicaRole {
       return;
     }
     if (state.leader() == context.nodeId() && !settleFutureEpoch(state.leaderEpoch())) {
-return;
-}
-if (state.leader() != context.nodeId() || tier.canLead()) {
+      return;
+    }
+    if (state.leader() != context.nodeId() || tier.canLead()) {
       onRole.accept(become(role, state));
       return;
     }
@@ -221,42 +221,44 @@ if (state.leader() != context.nodeId() || tier.canLead()) {
     leadAfterUploaded(state);
   }
 
-  /** Looks at a future epoch again, because deleting records also removes the note of the damage. */
-void reviewFutureEpoch() {
-if (isServing() && role instanceof LeaderPartition leader) {
-boolean unused = settleFutureEpoch(leader.leaderEpoch());
-}
-}
+  /**
+   * Looks at a future epoch again, because deleting records also removes the note of the damage.
+   */
+  void reviewFutureEpoch() {
+    if (isServing() && role instanceof LeaderPartition leader) {
+      boolean unused = settleFutureEpoch(leader.leaderEpoch());
+    }
+  }
 
-/**
- * A log with an epoch that the partition has not reached rejects every write. That epoch is
- * forgotten once no record is left. Until then the log is marked as damaged. As the last in-sync
- * replica, it returns with that mark, and serves only consumers.
- *
- * @return false if the log has left service
- */
-private boolean settleFutureEpoch(int leaderEpoch) {
-if (log.latestEpoch() <= leaderEpoch || log.damage() != null) {
-return true;
-}
-if (log.logStartOffset() == log.logEndOffset()) {
-log.truncateTo(log.logEndOffset()); // removes only the epoch
-if (role.leaderEpoch() == leaderEpoch) {
-log.startEpoch(leaderEpoch);
-}
-return true;
-}
-// No checksum covers the epoch of a batch.
-log.markOutdated(
-"this log has leader epoch "
-+ log.latestEpoch()
-+ ", but the partition has reached only "
-+ leaderEpoch
-+ ". Its last batch is damaged, or the metadata was restored from a backup");
-return false;
-}
+  /**
+   * A log with an epoch that the partition has not reached rejects every write. That epoch is
+   * forgotten once no record is left. Until then the log is marked as damaged. As the last in-sync
+   * replica, it returns with that mark, and serves only consumers.
+   *
+   * @return false if the log has left service
+   */
+  private boolean settleFutureEpoch(int leaderEpoch) {
+    if (log.latestEpoch() <= leaderEpoch || log.damage() != null) {
+      return true;
+    }
+    if (log.logStartOffset() == log.logEndOffset()) {
+      log.truncateTo(log.logEndOffset()); // removes only the epoch
+      if (role.leaderEpoch() == leaderEpoch) {
+        log.startEpoch(leaderEpoch);
+      }
+      return true;
+    }
+    // No checksum covers the epoch of a batch.
+    log.markOutdated(
+        "this log has leader epoch "
+            + log.latestEpoch()
+            + ", but the partition has reached only "
+            + leaderEpoch
+            + ". Its last batch is damaged, or the metadata was restored from a backup");
+    return false;
+  }
 
-private void leadAfterUploaded(PartitionImage state) {
+  private void leadAfterUploaded(PartitionImage state) {
     tier.prepareLeadership()
         .whenComplete(
             (restart, failure) -> {

@@ -645,20 +645,21 @@ public final class ReplicatedPartition {
   }
 
   /** See {@link ReplicaRole#reviewFutureEpoch}. Any thread. */
-void reviewFutureEpoch() {
-if (role.now() instanceof LeaderPartition leader && log.latestEpoch() > leader.leaderEpoch()) {
-boolean unused = // the next round of repairs tries again
-loop.tryExecute(() -> {
-try {
-role.reviewFutureEpoch();
-} catch (LogStorageException e) {
-LOG.error("cannot forget a future leader epoch partition={}", id, e);
-}
-});
-}
-}
+  void reviewFutureEpoch() {
+    if (role.now() instanceof LeaderPartition leader && log.latestEpoch() > leader.leaderEpoch()) {
+      boolean unused = // the next round of repairs tries again
+          loop.tryExecute(
+              () -> {
+                try {
+                  role.reviewFutureEpoch();
+                } catch (LogStorageException e) {
+                  LOG.error("cannot forget a future leader epoch partition={}", id, e);
+                }
+              });
+    }
+  }
 
-/** Moves the start of the local log to an offset up to which the records are uploaded. */
+  /** Moves the start of the local log to an offset up to which the records are uploaded. */
   void dropLocalCopiesBefore(long offset) {
     boolean unused = // the next round of repairs tries again
         loop.tryExecute(

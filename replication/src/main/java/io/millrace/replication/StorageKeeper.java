@@ -56,7 +56,7 @@ public final class StorageKeeper {
   private boolean telling;
   private boolean reopening;
   private long looksUntilRoomIsAsked;
-private int failedReopenings;
+  private int failedReopenings;
   private boolean closed;
 
   public StorageKeeper(
@@ -153,31 +153,40 @@ private int failedReopenings;
     }
     looksUntilRoomIsAsked = ROOM_NANOS / LOOK_NANOS;
     // Only an attempt shows whether a disk has inodes again.
-List<DirectoryStatus> due = logs.directories().stream().filter(one -> one.hasRoomAgain() || one.space().refusesFiles()).toList();
-if (!due.isEmpty()) {
-// A directory that keeps failing must not keep the others offline.
-reopen(due.get(Math.floorMod(failedReopenings, due.size())));
-}
-}
+    List<DirectoryStatus> due =
+        logs.directories().stream()
+            .filter(one -> one.hasRoomAgain() || one.space().refusesFiles())
+            .toList();
+    if (!due.isEmpty()) {
+      // A directory that keeps failing must not keep the others offline.
+      reopen(due.get(Math.floorMod(failedReopenings, due.size())));
+    }
+  }
 
-private void reopen(DirectoryStatus directory) {
-reopening = true;
-boolean refusedFilesBefore = directory.space().refusesFiles();
-if (!refusedFilesBefore) {
-LOG.info("trying to open a log directory that was full, path={} usableBytes={}", directory.path(), directory.usableBytes());
-}
-logs.reopen(directory.path())
-.thenCompose(done -> registry.reopen())
-.whenComplete((done, failure) -> onLoop(() -> {
-reopening = false;
-if (failure != null) {
-failedReopenings++;
-if (!refusedFilesBefore) {
-LOG.warn("{}, trying again later", failure.toString());
-}
-}
-look();
-}))
-.exceptionally(TaskFailures::reportIfBug);
-}
+  private void reopen(DirectoryStatus directory) {
+    reopening = true;
+    boolean refusedFilesBefore = directory.space().refusesFiles();
+    if (!refusedFilesBefore) {
+      LOG.info(
+          "trying to open a log directory that was full, path={} usableBytes={}",
+          directory.path(),
+          directory.usableBytes());
+    }
+    logs.reopen(directory.path())
+        .thenCompose(done -> registry.reopen())
+        .whenComplete(
+            (done, failure) ->
+                onLoop(
+                    () -> {
+                      reopening = false;
+                      if (failure != null) {
+                        failedReopenings++;
+                        if (!refusedFilesBefore) {
+                          LOG.warn("{}, trying again later", failure.toString());
+                        }
+                      }
+                      look();
+                    }))
+        .exceptionally(TaskFailures::reportIfBug);
+  }
 }

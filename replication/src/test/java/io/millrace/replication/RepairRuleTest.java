@@ -129,11 +129,12 @@ class RepairRuleTest {
         .isFalse();
   }
 
-@Test
-void lostOffsets_areSkippedOnlyWithoutAnotherReplica() {
-var single = new PartitionImage(0, List.of(SELF), List.of(SELF), PartitionImage.NO_LEADER, 5, 5);
+  @Test
+  void lostOffsets_areSkippedOnlyWithoutAnotherReplica() {
+    var single =
+        new PartitionImage(0, List.of(SELF), List.of(SELF), PartitionImage.NO_LEADER, 5, 5);
 
-assertThat(RepairRule.maySkipLostOffsets(single)).isTrue();
-assertThat(RepairRule.maySkipLostOffsets(state(PartitionImage.NO_LEADER, SELF))).isFalse();
-}
+    assertThat(RepairRule.maySkipLostOffsets(single)).isTrue();
+    assertThat(RepairRule.maySkipLostOffsets(state(PartitionImage.NO_LEADER, SELF))).isFalse();
+  }
 }

@@ -39,7 +39,8 @@ class OnlyReplicaSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void withoutAnySegment_anUncleanElectionContinuesAtTheKnownEnd(boolean stopsCleanly) {
-    run(story -> {
+    run(
+        story -> {
           if (stopsCleanly) {
             story.stop();
           } else {
@@ -59,10 +60,12 @@ class OnlyReplicaSimulationTest {
 
   @Test
   void diskWithoutInodes_staysOffline_andReturnsByItself() {
-    run(story -> {
+    run(
+        story -> {
           story.disk.leaveInodes(0); // the next checkpoint fails
           story.write();
-          story.await("the disk is full", () -> story.node.logManager().onlineDirectories().isEmpty());
+          story.await(
+              "the disk is full", () -> story.node.logManager().onlineDirectories().isEmpty());
           story.disk.leaveInodes(5);
           story.pass(10);
           assertThat(story.node.logManager().onlineDirectories()).isEmpty();
@@ -75,7 +78,8 @@ class OnlyReplicaSimulationTest {
 
   @Test
   void oldestSegmentThatIsRemovedWhileTheNodeRuns_movesTheLogStart() {
-    run(story -> {
+    run(
+        story -> {
           PartitionLog log = story.awaitLeader().log();
           story.remove("0+\\.log");
 
@@ -89,9 +93,11 @@ class OnlyReplicaSimulationTest {
 
   @Test
   void futureEpoch_isReportedUntilItsRecordsAreDeleted_andThenNeedsNoRestart() {
-    run(story -> {
+    run(
+        story -> {
           PartitionLog log = story.awaitLeader().log();
-          log.appendLoop().execute(() -> log.appendAsLeader(story.batch(), log.latestEpoch() + 256));
+          log.appendLoop()
+              .execute(() -> log.appendAsLeader(story.batch(), log.latestEpoch() + 256));
           story.pass(1);
           story.stop();
           story.node.start();
@@ -124,7 +130,9 @@ class OnlyReplicaSimulationTest {
       cluster.startWithoutLoad(Map.of());
       node = cluster.node(1);
       disk = node.disks().get(0);
-      var topic = new CreateTopics.NewTopic(TOPIC, -1, -1, Map.of(0, List.of(1)), Map.of("min.insync.replicas", "1"));
+      var topic =
+          new CreateTopics.NewTopic(
+              TOPIC, -1, -1, Map.of(0, List.of(1)), Map.of("min.insync.replicas", "1"));
       cluster.ask(new CreateTopics(List.of(topic), false));
       for (int i = 0; i < RECORDS; i++) {
         assertThat(write()).isEqualTo(ErrorCode.NONE);
@@ -132,11 +140,15 @@ class OnlyReplicaSimulationTest {
     }
 
     MemoryRecords batch() {
-      return new RecordBatchBuilder(1 << 20).append(cluster.time().wallMillis(), null, new byte[1000]).build().toHeap();
+      return new RecordBatchBuilder(1 << 20)
+          .append(cluster.time().wallMillis(), null, new byte[1000])
+          .build()
+          .toHeap();
     }
 
     ErrorCode write() {
-      CompletableFuture<ProduceResult> answer = awaitLeader().append(batch(), (short) -1, 5_000, -1);
+      CompletableFuture<ProduceResult> answer =
+          awaitLeader().append(batch(), (short) -1, 5_000, -1);
       await("answer", answer::isDone);
       return answer.join().error();
     }
@@ -184,7 +196,9 @@ class OnlyReplicaSimulationTest {
         return null;
       }
       ReplicatedPartition replica = cluster.replica(node.id, topic.id(), 0);
-      return replica != null && replica.leads(topic.partitions().get(0).leaderEpoch()) ? replica : null;
+      return replica != null && replica.leads(topic.partitions().get(0).leaderEpoch())
+          ? replica
+          : null;
     }
 
     ReplicatedPartition awaitLeader() {

@@ -236,7 +236,9 @@ public final class DirectoryLogManager implements LogManager {
     Map<String, String> unread = new HashMap<>(failedAtStart);
     for (Served served : directories) {
       if (served.runtime().isUnread()) {
-        unread.put(served.runtime().root(), "its disk is full; free some space, or inodes if 'df -i' shows none");
+        unread.put(
+            served.runtime().root(),
+            "its disk is full; free some space, or inodes if 'df -i' shows none");
       }
     }
     return unread;
@@ -462,16 +464,16 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized PartitionLog rebuild(TopicPartitionId id, LogConfig config) {
-return rebuildLog(id, config, /* isOnlyCopy= */ false);
-}
+    return rebuildLog(id, config, /* isOnlyCopy= */ false);
+  }
 
-@Internal
-@Override
-public synchronized PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {
-return rebuildLog(id, config, /* isOnlyCopy= */ true);
-}
+  @Internal
+  @Override
+  public synchronized PartitionLog rebuildOnlyCopy(TopicPartitionId id, LogConfig config) {
+    return rebuildLog(id, config, /* isOnlyCopy= */ true);
+  }
 
-private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean isOnlyCopy) {
+  private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean isOnlyCopy) {
     if (closed) {
       throw new LogStorageException("the logs are closed");
     }
@@ -488,7 +490,10 @@ private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean i
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
       LogDamage damage = log == null ? null : log.firstDamage();
       if (log != null && damage != null && log.id().equals(id) && log.isOffline()) {
-        return served.runtime().catalog().rebuild(id, config, damage, log.lastCheckpointEntry(), isOnlyCopy);
+        return served
+            .runtime()
+            .catalog()
+            .rebuild(id, config, damage, log.lastCheckpointEntry(), isOnlyCopy);
       }
     }
     throw new LogStorageException("log " + id + " is not damaged, or still in service");
@@ -794,7 +799,7 @@ private PartitionLog rebuildLog(TopicPartitionId id, LogConfig config, boolean i
       }
       try {
         old.requireRoomForFiles();
-opener.open(fresh);
+        opener.open(fresh);
         for (var found : opener.unopened().entrySet()) {
           Refused log = found.getValue();
           if (log.damage() == null && !old.isUnread() && !unopened.containsKey(found.getKey())) {

@@ -287,7 +287,7 @@ final class DirectoryOpener {
   private static boolean isLeftover(String name) {
     return DELETED_NAME.matcher(name).matches()
         || name.equals(FileProbe.DIRECTORY)
-|| name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
+        || name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 

@@ -1,7 +1,5 @@
 package io.millrace.log.directory;
 
-import java.util.Collections;
-import java.util.Iterator;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
@@ -28,6 +26,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,8 +60,8 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   /** Each of them holds the buffers and the producers of the log that it recovers. */
   private static final int MAX_OPENING_LOOPS = 7;
 
-/** The search for removed segments costs the append loop one system call for each log. */
-private static final int LOGS_PER_SEARCH = 200;
+  /** The search for removed segments costs the append loop one system call for each log. */
+  private static final int LOGS_PER_SEARCH = 200;
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
@@ -95,7 +95,7 @@ private static final int LOGS_PER_SEARCH = 200;
 
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
-private Iterator<SegmentedLog> toSearch = Collections.emptyIterator();
+  private Iterator<SegmentedLog> toSearch = Collections.emptyIterator();
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
   private final Set<Segment> awaitingRemoval = new LinkedHashSet<>();
   private volatile boolean stopped;
@@ -221,14 +221,15 @@ private Iterator<SegmentedLog> toSearch = Collections.emptyIterator();
   }
 
   /** Fails if this full directory cannot take new files yet. Flush loop. */
-void requireRoomForFiles() throws IOException {
-space.setRefusesFiles(!FileProbe.canCreateFiles(storage));
-if (space.refusesFiles()) {
-throw new DiskFullException("the disk is full: it has run out of inodes or reached a quota", null);
-}
-}
+  void requireRoomForFiles() throws IOException {
+    space.setRefusesFiles(!FileProbe.canCreateFiles(storage));
+    if (space.refusesFiles()) {
+      throw new DiskFullException(
+          "the disk is full: it has run out of inodes or reached a quota", null);
+    }
+  }
 
-/** Call instead of opening the directory, which then waits for space without any logs. */
+  /** Call instead of opening the directory, which then waits for space without any logs. */
   void markFullAtStart(DiskFullException cause) {
     isUnread = true;
     full = true;
@@ -488,7 +489,7 @@ throw new DiskFullException("the disk is full: it has run out of inodes or reach
           if (isOnline() && !stopped) {
             try {
               writeCheckpoint();
-findRemovedSegments();
+              findRemovedSegments();
             } finally {
               scheduleCheckpoint(); // even if this one failed
             }
@@ -498,18 +499,18 @@ findRemovedSegments();
   }
 
   private void findRemovedSegments() {
-if (!toSearch.hasNext()) {
-toSearch = logs().iterator();
-}
-for (int i = 0; i < LOGS_PER_SEARCH && toSearch.hasNext(); i++) {
-toSearch.next().findRemovedStart();
-}
-if (!toSearch.hasNext()) {
-toSearch = Collections.emptyIterator(); // a used iterator keeps its last log in memory
-}
-}
+    if (!toSearch.hasNext()) {
+      toSearch = logs().iterator();
+    }
+    for (int i = 0; i < LOGS_PER_SEARCH && toSearch.hasNext(); i++) {
+      toSearch.next().findRemovedStart();
+    }
+    if (!toSearch.hasNext()) {
+      toSearch = Collections.emptyIterator(); // a used iterator keeps its last log in memory
+    }
+  }
 
-private void takeSegmentCheckpoints() {
+  private void takeSegmentCheckpoints() {
     if (isOnline() && !stopped) {
       if (!toWrite.isEmpty()) {
         writeAll();

@@ -343,7 +343,8 @@ final class LogCatalog {
       TopicPartitionId id,
       LogConfig logConfig,
       LogDamage damage,
-      OffsetsCheckpoint.@Nullable Entry known, boolean isOnlyCopy) {
+      OffsetsCheckpoint.@Nullable Entry known,
+      boolean isOnlyCopy) {
     String name = id.directoryName();
     OffsetsCheckpoint.Entry former = known == null ? OffsetsCheckpoint.Entry.unknown(id) : known;
     boolean compacted = logConfig.compaction().enabled() || former.cleanedTo() > former.logStart();
@@ -360,9 +361,9 @@ final class LogCatalog {
       LogRecovery.RecoveredLog kept =
           compacted ? null : keepBefore(damage.offset(), logConfig, former);
       if (kept == null) {
-kept = isOnlyCopy ? keepOnlyEnd(former, logConfig) : keepNothing(id, logConfig);
-}
-LogState state = stateOf(id, logConfig, kept);
+        kept = isOnlyCopy ? keepOnlyEnd(former, logConfig) : keepNothing(id, logConfig);
+      }
+      LogState state = stateOf(id, logConfig, kept);
       storage.syncDirectory("");
       SegmentedLog log = new SegmentedLog(state, appendLoop, host);
       logs.put(name, log);
@@ -502,18 +503,21 @@ LogState state = stateOf(id, logConfig, kept);
     return recover(OffsetsCheckpoint.Entry.unknown(id), logConfig);
   }
 
-  private LogRecovery.RecoveredLog keepOnlyEnd(OffsetsCheckpoint.Entry former, LogConfig logConfig) throws IOException {
-String name = former.id().directoryName();
-LogDamage.forget(storage, name);
-takeOutFrom(0, name);
-OffsetsCheckpoint.Entry empty = OffsetsCheckpoint.Entry.startingAt(former.id(), Math.max(former.recoveryPoint(), former.logStart()));
-// With the former log start, the log would seem to lack its oldest segments after a crash.
-checkpointer.remember(empty);
-checkpointer.writeEntry(empty);
-return recover(empty, logConfig);
-}
+  private LogRecovery.RecoveredLog keepOnlyEnd(OffsetsCheckpoint.Entry former, LogConfig logConfig)
+      throws IOException {
+    String name = former.id().directoryName();
+    LogDamage.forget(storage, name);
+    takeOutFrom(0, name);
+    OffsetsCheckpoint.Entry empty =
+        OffsetsCheckpoint.Entry.startingAt(
+            former.id(), Math.max(former.recoveryPoint(), former.logStart()));
+    // With the former log start, the log would seem to lack its oldest segments after a crash.
+    checkpointer.remember(empty);
+    checkpointer.writeEntry(empty);
+    return recover(empty, logConfig);
+  }
 
-private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
+  private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
       throws IOException {
     return new LogRecovery(storage, known.id(), logConfig, false, known, 0, clock.wallMillis())
         .recover(producerBudget);

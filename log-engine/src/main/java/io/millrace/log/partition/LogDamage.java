@@ -33,8 +33,8 @@ public record LogDamage(long offset, String what) {
   }
 
   /** Durable after the next sync of the directory. */
-@Internal
-public static void forget(LogStorage storage, String directory) throws IOException {
+  @Internal
+  public static void forget(LogStorage storage, String directory) throws IOException {
     storage.delete(AtomicFile.join(directory, FILE));
   }
 

@@ -58,8 +58,9 @@ public final class LogState {
   volatile @Nullable LogDamage damage;
 
   /**
-   * The segments before this offset were missing or empty when the log was opened, or were removed by hand since. Their empty or missing
-   * files show that to every start, so {@link #damage} stays free for other damage.
+   * The segments before this offset were missing or empty when the log was opened, or were removed
+   * by hand since. Their empty or missing files show that to every start, so {@link #damage} stays
+   * free for other damage.
    */
   volatile long firstStoredOffset;
 
@@ -209,17 +210,18 @@ public final class LogState {
             + " to "
             + stored;
     if (isRemovedButOpen(segments.floor(stored - 1))) {
-what += "; the removed files are still open, and hold their space until the log is repaired or the node restarts";
-}
-return new LogDamage(start, other == null ? what : what + ", and " + other.what());
+      what +=
+          "; the removed files are still open, and hold their space until the log is repaired or the node restarts";
+    }
+    return new LogDamage(start, other == null ? what : what + ", and " + other.what());
   }
 
   /** Whether the file of a segment was removed by hand after the log was opened. Any thread. */
-boolean isRemovedButOpen(Segment segment) {
-return segment.endPosition() > 0 && segment.nextOffset() <= firstStoredOffset;
-}
+  boolean isRemovedButOpen(Segment segment) {
+    return segment.endPosition() > 0 && segment.nextOffset() <= firstStoredOffset;
+  }
 
-/** The log continues with damage that was found before. */
+  /** The log continues with damage that was found before. */
   public void keepDamage(@Nullable LogDamage known) {
     damage = known;
   }

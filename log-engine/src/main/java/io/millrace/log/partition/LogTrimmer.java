@@ -54,8 +54,8 @@ final class LogTrimmer {
   private LocalTier.@Nullable StoreCheck storeCheck;
   private boolean checkingStore;
 
-/** Where the missing files ended in the last search; -1 if none was missing. */
-private long lastRemovedEnd = -1;
+  /** Where the missing files ended in the last search; -1 if none was missing. */
+  private long lastRemovedEnd = -1;
 
   /** See {@link SegmentedLog#followLogStart}. Set by any thread. */
   private volatile boolean followsLeader;
@@ -499,36 +499,40 @@ private long lastRemovedEnd = -1;
   }
 
   /**
- * Treats oldest segments whose files were removed as a start would. Otherwise their descriptors
- * would hold the space unnoticed until the retention ends. Two searches must agree, because the operator may be replacing a file.
- */
-void findRemovedStart() throws IOException {
-List<Segment> segments = state.segments.from(state.offsets.logStartAcquire());
-if (segments.size() == 1 || state.cleaning.busy || state.cleaning.swap != null) {
-return;
-}
-segments = state.segments.from(LogRecovery.firstStoredOffset(segments));
-int missing = 0;
-while (missing < segments.size() && isRemovedByHand(segments.get(missing))) {
-missing++;
-}
-if (missing == segments.size()) {
-return; // the directory may only have been moved or unmounted
-}
-long end = segments.get(missing).baseOffset();
-boolean isConfirmed = missing > 0 && end == lastRemovedEnd;
-lastRemovedEnd = missing > 0 ? end : -1;
-if (end < state.firstStoredOffset) { // files were put back
-state.firstStoredOffset = end;
-} else if (isConfirmed && end > state.firstStoredOffset) {
-state.firstStoredOffset = end;
-LOG.warn("the oldest segments were removed while they were open. Their space is freed when the log"
-+ " starts after them or is rebuilt; see docs/reference/files.md path={} from={} to={}",
-state.path(), state.offsets.logStartAcquire(), state.firstStoredOffset);
-}
-}
+   * Treats oldest segments whose files were removed as a start would. Otherwise their descriptors
+   * would hold the space unnoticed until the retention ends. Two searches must agree, because the
+   * operator may be replacing a file.
+   */
+  void findRemovedStart() throws IOException {
+    List<Segment> segments = state.segments.from(state.offsets.logStartAcquire());
+    if (segments.size() == 1 || state.cleaning.busy || state.cleaning.swap != null) {
+      return;
+    }
+    segments = state.segments.from(LogRecovery.firstStoredOffset(segments));
+    int missing = 0;
+    while (missing < segments.size() && isRemovedByHand(segments.get(missing))) {
+      missing++;
+    }
+    if (missing == segments.size()) {
+      return; // the directory may only have been moved or unmounted
+    }
+    long end = segments.get(missing).baseOffset();
+    boolean isConfirmed = missing > 0 && end == lastRemovedEnd;
+    lastRemovedEnd = missing > 0 ? end : -1;
+    if (end < state.firstStoredOffset) { // files were put back
+      state.firstStoredOffset = end;
+    } else if (isConfirmed && end > state.firstStoredOffset) {
+      state.firstStoredOffset = end;
+      LOG.warn(
+          "the oldest segments were removed while they were open. Their space is freed when the log"
+              + " starts after them or is rebuilt; see docs/reference/files.md path={} from={} to={}",
+          state.path(),
+          state.offsets.logStartAcquire(),
+          state.firstStoredOffset);
+    }
+  }
 
-/** A file that disappears while the node runs is no reason to take the whole disk offline. */
+  /** A file that disappears while the node runs is no reason to take the whole disk offline. */
   private boolean isRemovedByHand(Segment segment) throws IOException {
     return !state.storage.exists(pathOf(segment));
   }
@@ -642,7 +646,7 @@ state.path(), state.offsets.logStartAcquire(), state.firstStoredOffset);
     segment.markDeleted();
     long delayMs = state.config.fileDeleteDelayMs();
     boolean isUrgent = segment.nextOffset() <= evictedEnd || state.isRemovedButOpen(segment);
-host.removeLater(segment, isUrgent ? Math.min(delayMs, EVICTED_DELETE_DELAY_MS) : delayMs);
+    host.removeLater(segment, isUrgent ? Math.min(delayMs, EVICTED_DELETE_DELAY_MS) : delayMs);
   }
 
   /**

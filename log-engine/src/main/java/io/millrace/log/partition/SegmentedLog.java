@@ -576,18 +576,18 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /** See {@link LogTrimmer#findRemovedStart}. */
-@Internal
-public void findRemovedStart() {
-try {
-if (isServing()) {
-trimmer.findRemovedStart();
-}
-} catch (IOException e) { // a read or a write reports a failed disk
-LOG.debug("cannot look for removed segments partition={}", state.id, e);
-}
-}
+  @Internal
+  public void findRemovedStart() {
+    try {
+      if (isServing()) {
+        trimmer.findRemovedStart();
+      }
+    } catch (IOException e) { // a read or a write reports a failed disk
+      LOG.debug("cannot look for removed segments partition={}", state.id, e);
+    }
+  }
 
-/** See {@link LogTrimmer#retainWithinSegment}. */
+  /** See {@link LogTrimmer#retainWithinSegment}. */
   @Internal
   public void retainWithinSegment(long nowMs) {
     synchronized (state.retentionLock) {

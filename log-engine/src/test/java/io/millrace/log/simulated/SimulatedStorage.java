@@ -76,7 +76,7 @@ public final class SimulatedStorage implements LogStorage {
   private @Nullable String readOnly;
   private long limit = Long.MAX_VALUE;
   private long foreignBytes;
-private long inodeLimit = Long.MAX_VALUE;
+  private long inodeLimit = Long.MAX_VALUE;
 
   /** At least the size of all files, so that a write far below the limit need not add them up. */
   private long mostUsedBytes;
@@ -161,22 +161,24 @@ private long inodeLimit = Long.MAX_VALUE;
   }
 
   /** Only this many more files and directories can be created, unless others are deleted. */
-public void leaveInodes(int free) {
-inodeLimit = inodesOf(root) + free;
-}
+  public void leaveInodes(int free) {
+    inodeLimit = inodesOf(root) + free;
+  }
 
-private static long inodesOf(Node node) {
-return node instanceof Directory directory ? 1 + directory.names.values().stream().mapToLong(SimulatedStorage::inodesOf).sum() : 1;
-}
+  private static long inodesOf(Node node) {
+    return node instanceof Directory directory
+        ? 1 + directory.names.values().stream().mapToLong(SimulatedStorage::inodesOf).sum()
+        : 1;
+  }
 
-private void createIfAbsent(String path, Node node) throws IOException {
-if (inodeLimit != Long.MAX_VALUE && !exists(path) && inodesOf(root) >= inodeLimit) {
-throw new DiskFullException(name + "/" + path + ": No space left on device", null);
-}
-parent(path).names.putIfAbsent(last(path), node);
-}
+  private void createIfAbsent(String path, Node node) throws IOException {
+    if (inodeLimit != Long.MAX_VALUE && !exists(path) && inodesOf(root) >= inodeLimit) {
+      throw new DiskFullException(name + "/" + path + ": No space left on device", null);
+    }
+    parent(path).names.putIfAbsent(last(path), node);
+  }
 
-/** The disk is full once its files have this many bytes. */
+  /** The disk is full once its files have this many bytes. */
   public void limitBytes(long bytes) {
     limit = bytes;
   }

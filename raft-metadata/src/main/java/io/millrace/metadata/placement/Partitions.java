@@ -134,9 +134,13 @@ public final class Partitions {
     return state.lost() && !mayLoseRecords(image, topic, state);
   }
 
-  /** Whether the last in-sync replica is offline, although its broker and all disks there work. A broker that is down, or a disk that is full, can return with all records. */
+  /**
+   * Whether the last in-sync replica is offline, although its broker and all disks there work. A
+   * broker that is down, or a disk that is full, can return with all records.
+   */
   @Internal
-  public static boolean isLastCopyUnreadable(MetadataImage image, TopicImage topic, PartitionImage state) {
+  public static boolean isLastCopyUnreadable(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
     if (state.hasLeader() || state.isr().size() > 1 || !state.eligible().isEmpty()) {
       return false;
     }

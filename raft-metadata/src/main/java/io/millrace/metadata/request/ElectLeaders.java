@@ -72,9 +72,13 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
       if (topic != null && state != null && next != null && !next.equals(state)) {
         changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
       }
-      boolean awaitsRepair = unclean && topic != null && next != null && Partitions.isLastCopyUnreadable(image, topic, next);
-Result result = awaitsRepair ? Result.OK : result(state, next, unclean);
-answers.add(new PartitionResult(named.topic(), named.partition(), result));
+      boolean awaitsRepair =
+          unclean
+              && topic != null
+              && next != null
+              && Partitions.isLastCopyUnreadable(image, topic, next);
+      Result result = awaitsRepair ? Result.OK : result(state, next, unclean);
+      answers.add(new PartitionResult(named.topic(), named.partition(), result));
     }
     return new ControlDecision<>(changes, new Response(answers));
   }
@@ -91,7 +95,8 @@ answers.add(new PartitionResult(named.topic(), named.partition(), result));
    * A damaged last copy cannot lead yet, so only the consent to the loss is recorded. Its broker
    * then repairs the log, and the report of that repair elects the replica.
    */
-  private static PartitionImage electUncleanly(MetadataImage image, TopicImage topic, PartitionImage state) {
+  private static PartitionImage electUncleanly(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
     PartitionImage next = LeaderElector.electAny(state, alive(image, topic, state));
     return Partitions.isLastCopyUnreadable(image, topic, next) && !next.loss().accepted()
         ? next.asLost(next.isr()).withLoss(next.loss().accept())

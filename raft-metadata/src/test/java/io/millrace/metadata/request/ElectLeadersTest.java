@@ -1,8 +1,8 @@
 package io.millrace.metadata.request;
 
-import io.millrace.metadata.image.BrokerStorage;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
@@ -63,28 +63,30 @@ class ElectLeadersTest {
   }
 
   @Test
-void uncleanElectionOfADamagedLastCopy_acceptsTheLoss_unlessADiskHasFailed() {
-MetadataImage alone = Images.withoutEligible(Images.fenced(image, 2));
-var offline = Map.of(Objects.requireNonNull(image.topics().topic("t")).id(), List.of(0));
-List<Partition> first = List.of(new Partition("t", 0));
-assertThat(errors(reported(alone, new BrokerStorage(true, 1, offline)), true, first)).containsExactly(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+  void uncleanElectionOfADamagedLastCopy_acceptsTheLoss_unlessADiskHasFailed() {
+    MetadataImage alone = Images.withoutEligible(Images.fenced(image, 2));
+    var offline = Map.of(Objects.requireNonNull(image.topics().topic("t")).id(), List.of(0));
+    List<Partition> first = List.of(new Partition("t", 0));
+    assertThat(errors(reported(alone, new BrokerStorage(true, 1, offline)), true, first))
+        .containsExactly(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE);
 
-MetadataImage damaged = reported(alone, new BrokerStorage(true, 0, offline));
-MetadataImage accepted = Images.after(damaged, new ElectLeaders(true, first).decide(damaged, context));
-assertThat(partition(accepted, 0).loss().accepted()).isTrue();
-assertThat(errors(accepted, true, first)).as("repeated").containsExactly(ErrorCode.NONE);
+    MetadataImage damaged = reported(alone, new BrokerStorage(true, 0, offline));
+    MetadataImage accepted =
+        Images.after(damaged, new ElectLeaders(true, first).decide(damaged, context));
+    assertThat(partition(accepted, 0).loss().accepted()).isTrue();
+    assertThat(errors(accepted, true, first)).as("repeated").containsExactly(ErrorCode.NONE);
 
-PartitionImage repaired = partition(reported(accepted, BrokerStorage.WELL), 0);
-assertThat(repaired.leader()).isEqualTo(1);
-assertThat(repaired.loss().accepted()).as("the consent covers no later loss").isFalse();
-}
+    PartitionImage repaired = partition(reported(accepted, BrokerStorage.WELL), 0);
+    assertThat(repaired.leader()).isEqualTo(1);
+    assertThat(repaired.loss().accepted()).as("the consent covers no later loss").isFalse();
+  }
 
-private MetadataImage reported(MetadataImage now, BrokerStorage storage) {
-long epoch = Objects.requireNonNull(now.cluster().broker(1)).epoch();
-return Images.after(now, new ReportStorage(1, epoch, storage).decide(now, context));
-}
+  private MetadataImage reported(MetadataImage now, BrokerStorage storage) {
+    long epoch = Objects.requireNonNull(now.cluster().broker(1)).epoch();
+    return Images.after(now, new ReportStorage(1, epoch, storage).decide(now, context));
+  }
 
-private List<ErrorCode> errors(
+  private List<ErrorCode> errors(
       MetadataImage now, boolean unclean, @Nullable List<Partition> partitions) {
     return new ElectLeaders(unclean, partitions)
         .decide(now, context).response().partitions().stream()

@@ -1,6 +1,5 @@
 package io.millrace.server.health;
 
-import io.millrace.metadata.placement.Partitions;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.NodeRules;
@@ -13,6 +12,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.TopicPolicy;
 import io.millrace.replication.TopicSettings;
@@ -65,7 +65,10 @@ final class ImageFindings {
       found.addAll(
           find(Check.PARTITION_LOST, topic, state -> state.lost() && !state.loss().accepted()));
       found.addAll(
-          find(Check.LAST_COPY_UNREADABLE, topic, state -> Partitions.isLastCopyUnreadable(image, topic, state)));
+          find(
+              Check.LAST_COPY_UNREADABLE,
+              topic,
+              state -> Partitions.isLastCopyUnreadable(image, topic, state)));
       found.addAll(rules.judge(topic(settings, topic)));
       String violation = policy.violation(image.configs(), topic);
       if (violation != null) {

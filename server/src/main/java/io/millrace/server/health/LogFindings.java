@@ -1,6 +1,5 @@
 package io.millrace.server.health;
 
-import io.millrace.metadata.image.PartitionImage;
 import io.millrace.api.Internal;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
@@ -14,6 +13,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicsImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,13 +50,13 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
                 "Broker " + nodeId + " may have lost records with its journal; see " + note));
       }
       if (one.space().refusesFiles()) {
-out.accept(DiskRules.outOfInodes(nodeId, one.path()));
-} else if (one.hasRoomAgain()) {
-out.accept(DiskRules.reopening(nodeId, one.path()));
-} else {
-trends.apply(one).judge(nodeId, one, out);
-}
-}
+        out.accept(DiskRules.outOfInodes(nodeId, one.path()));
+      } else if (one.hasRoomAgain()) {
+        out.accept(DiskRules.reopening(nodeId, one.path()));
+      } else {
+        trends.apply(one).judge(nodeId, one, out);
+      }
+    }
   }
 
   public void replicas(Consumer<Finding> out) {
@@ -80,12 +80,18 @@ trends.apply(one).judge(nodeId, one, out);
 
   private Finding damaged(TopicPartitionId id, String damage) {
     String name = id.directoryName();
-if (leadsWithFutureEpoch(id)) {
-return Check.REPLICA_DAMAGED.found(Subject.ofReplica(nodeId, id.topic()),
-name + " refuses writes on broker " + nodeId + ", because its log has a leader epoch that the partition has not reached")
-.withAdvice("Start any other replica. If there is none, copy the records that you need, and run 'millrace topics truncate --all' for that partition. Writes then resume by themselves.",
-"millrace topics describe {topic}");
-}
+    if (leadsWithFutureEpoch(id)) {
+      return Check.REPLICA_DAMAGED
+          .found(
+              Subject.ofReplica(nodeId, id.topic()),
+              name
+                  + " refuses writes on broker "
+                  + nodeId
+                  + ", because its log has a leader epoch that the partition has not reached")
+          .withAdvice(
+              "Start any other replica. If there is none, copy the records that you need, and run 'millrace topics truncate --all' for that partition. Writes then resume by themselves.",
+              "millrace topics describe {topic}");
+    }
     // A note from before an undelete can have the name of another topic, which must stay hidden.
     boolean namesThisLog = damage.contains("/" + name + "/") || damage.contains("/" + name + " ");
     return Check.REPLICA_DAMAGED.found(
@@ -94,13 +100,13 @@ name + " refuses writes on broker " + nodeId + ", because its log has a leader e
   }
 
   private boolean leadsWithFutureEpoch(TopicPartitionId id) {
-PartitionLog log = logs.log(id);
-int epoch = log == null ? -1 : log.latestEpoch(); // read first, because both epochs can rise
-PartitionImage state = image.get().topics().partition(id.topicId(), id.partition());
-return state != null && state.leader() == nodeId && epoch > state.leaderEpoch();
-}
+    PartitionLog log = logs.log(id);
+    int epoch = log == null ? -1 : log.latestEpoch(); // read first, because both epochs can rise
+    PartitionImage state = image.get().topics().partition(id.topicId(), id.partition());
+    return state != null && state.leader() == nodeId && epoch > state.leaderEpoch();
+  }
 
-private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
+  private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
     long bytes = ofTopic.stream().mapToLong(SetAsideLog::bytes).sum();
     return Check.STRAY_LOGS.found(
         Subject.ofReplica(nodeId, topic),

@@ -1,8 +1,7 @@
 package io.millrace.server.health;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
@@ -30,6 +29,7 @@ import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -126,35 +126,38 @@ class NodeFindingsTest {
   }
 
   @Test
-void diskWithoutInodes_isFull_untilSeveralAreFree() throws IOException {
-var time = new ManualClock(0);
-var loop = new ManualLoop("disk", time);
-var storage = new SimulatedStorage("disk");
-var disk = new LogDirectory(storage, loop, List.of(loop), List.of(loop), loop, Runnable::run);
-LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
-findings.add("its disks", new LogFindings(1, logs, () -> MetadataImage.EMPTY)::disks);
-var id = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
-storage.leaveInodes(0);
-assertThatThrownBy(() -> logs.getOrCreate(id, LogConfig.DEFAULT)).hasMessageContaining("No space");
-ManualLoop.runAll(loop);
+  void diskWithoutInodes_isFull_untilSeveralAreFree() throws IOException {
+    var time = new ManualClock(0);
+    var loop = new ManualLoop("disk", time);
+    var storage = new SimulatedStorage("disk");
+    var disk = new LogDirectory(storage, loop, List.of(loop), List.of(loop), loop, Runnable::run);
+    LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
+    findings.add("its disks", new LogFindings(1, logs, () -> MetadataImage.EMPTY)::disks);
+    var id = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
+    storage.leaveInodes(0);
+    assertThatThrownBy(() -> logs.getOrCreate(id, LogConfig.DEFAULT))
+        .hasMessageContaining("No space");
+    ManualLoop.runAll(loop);
 
-storage.leaveInodes(5);
-var refused = logs.reopen("disk");
-ManualLoop.runAll(loop);
-assertThat(refused).isCompletedExceptionally();
-assertThat(logs.directories()).singleElement().matches(one -> one.full() && one.usableBytes() == 0);
-assertThat(findings.collect().join().get(0).cause()).contains("is full", "inodes");
-assertThat(storage.list("")).noneMatch(name -> name.endsWith(".tmp"));
+    storage.leaveInodes(5);
+    var refused = logs.reopen("disk");
+    ManualLoop.runAll(loop);
+    assertThat(refused).isCompletedExceptionally();
+    assertThat(logs.directories())
+        .singleElement()
+        .matches(one -> one.full() && one.usableBytes() == 0);
+    assertThat(findings.collect().join().get(0).cause()).contains("is full", "inodes");
+    assertThat(storage.list("")).noneMatch(name -> name.endsWith(".tmp"));
 
-storage.leaveInodes(100);
-var reopened = logs.reopen("disk");
-ManualLoop.runAll(loop);
-clock.skip(Duration.ofSeconds(1));
-assertThat(reopened).isCompleted();
-assertThat(checks()).isEmpty();
-}
+    storage.leaveInodes(100);
+    var reopened = logs.reopen("disk");
+    ManualLoop.runAll(loop);
+    clock.skip(Duration.ofSeconds(1));
+    assertThat(reopened).isCompleted();
+    assertThat(checks()).isEmpty();
+  }
 
-@Test
+  @Test
   void logThatWasSetAside_isReported_untilItIsErased() {
     var time = new ManualClock(0);
     var loop = new ManualLoop("disk", time);

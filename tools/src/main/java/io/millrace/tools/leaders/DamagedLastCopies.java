@@ -24,14 +24,17 @@ final class DamagedLastCopies {
   private final Admin admin;
   private final Set<TopicPartition> partitions = new HashSet<>();
 
-  DamagedLastCopies(ClusterOptions cluster, Admin admin, Map<TopicPartition, PartitionDescription> leaderless) {
+  DamagedLastCopies(
+      ClusterOptions cluster, Admin admin, Map<TopicPartition, PartitionDescription> leaderless) {
     this.cluster = cluster;
     this.admin = admin;
     if (leaderless.values().stream().anyMatch(DamagedLastCopies::dependsOnOneOfflineReplica)) {
-      DiskReport disks = cluster.await(DiskReport.read(admin, cluster.await(admin.describeCluster()).brokers()));
+      DiskReport disks =
+          cluster.await(DiskReport.read(admin, cluster.await(admin.describeCluster()).brokers()));
       leaderless.forEach(
           (partition, state) -> {
-            if (dependsOnOneOfflineReplica(state) && allWork(disks, state.inSyncReplicas().get(0))) {
+            if (dependsOnOneOfflineReplica(state)
+                && allWork(disks, state.inSyncReplicas().get(0))) {
               partitions.add(partition);
             }
           });
@@ -39,7 +42,8 @@ final class DamagedLastCopies {
   }
 
   private static boolean dependsOnOneOfflineReplica(PartitionDescription state) {
-    return state.inSyncReplicas().size() == 1 && state.offlineReplicas().containsAll(state.replicas());
+    return state.inSyncReplicas().size() == 1
+        && state.offlineReplicas().containsAll(state.replicas());
   }
 
   private static boolean allWork(DiskReport disks, int broker) {

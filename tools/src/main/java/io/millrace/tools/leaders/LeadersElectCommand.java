@@ -1,6 +1,5 @@
 package io.millrace.tools.leaders;
 
-import java.util.concurrent.TimeUnit;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -88,8 +88,9 @@ final class LeadersElectCommand implements Callable<Integer> {
                 : "Every partition has its preferred leader.");
         return ExitCode.OK;
       }
-      DamagedLastCopies damaged = new DamagedLastCopies(cluster, admin, kind.unclean ? due : Map.of());
-boolean needsAnswer = kind.unclean && !confirmation.hasYes();
+      DamagedLastCopies damaged =
+          new DamagedLastCopies(cluster, admin, kind.unclean ? due : Map.of());
+      boolean needsAnswer = kind.unclean && !confirmation.hasYes();
       if (needsAnswer) {
         showLoss(admin, due, damaged);
       }
@@ -122,7 +123,8 @@ boolean needsAnswer = kind.unclean && !confirmation.hasYes();
    * Shows the replicas that can become leaders. How many records they lack is unknown, because the
    * brokers that have them are down.
    */
-  private void showLoss(Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
+  private void showLoss(
+      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
     Map<Integer, Map<TopicPartition, Long>> sizes = sizes(admin, due);
     Map<TopicPartition, PartitionReassignment> moving =
         cluster.await(admin.listPartitionReassignments());
@@ -135,9 +137,9 @@ boolean needsAnswer = kind.unclean && !confirmation.hasYes();
                   : "none (lost)";
           List<Integer> candidates = candidates(state, moving.get(partition));
           if (damaged.contains(partition)) {
-String last = ids(state.inSyncReplicas());
-table.row(partition, last + " (damaged)", last, "-");
-} else if (candidates.isEmpty()) {
+            String last = ids(state.inSyncReplicas());
+            table.row(partition, last + " (damaged)", last, "-");
+          } else if (candidates.isEmpty()) {
             table.row(partition, inSync, "none, all are down", "-");
           }
           for (int id : candidates) {
@@ -154,9 +156,12 @@ table.row(partition, last + " (damaged)", last, "-");
             The other replicas set them aside when they return. The number of lost records is
             unknown while those brokers are down.""";
     warning.lines().forEach(console.err()::println);
-if (due.keySet().stream().anyMatch(damaged::contains)) {
-console.err().println("A damaged replica loses the damaged segment and all later ones, or all if it is compacted.");
-}
+    if (due.keySet().stream().anyMatch(damaged::contains)) {
+      console
+          .err()
+          .println(
+              "A damaged replica loses the damaged segment and all later ones, or all if it is compacted.");
+    }
     console.err().flush();
   }
 
@@ -213,23 +218,29 @@ console.err().println("A damaged replica loses the damaged segment and all later
     }
   }
 
-  private int elect(Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
+  private int elect(
+      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
     Map<TopicPartition, CompletableFuture<Boolean>> answers =
         admin.electLeaders(due.keySet(), kind.unclean);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
-int elected = 0;
+    int elected = 0;
     List<String> failures = new ArrayList<>();
     for (TopicPartition partition : due.keySet()) {
       String failure = null;
       try {
         boolean isAccepted = cluster.await(answers.get(partition));
-if (damaged.contains(partition) && !damaged.awaitLeader(partition, deadlineNanos)) {
-failure = "the loss in " + partition + " is accepted, but its broker has not opened the log within " + cluster.timeoutMs() + " ms; see the log of that broker. A broker of release 1.2.0 or earlier needs"
-+ " unclean.leader.election.enable=true on the topic";
-failures.add(failure);
-} else if (isAccepted) {
-elected++;
-}
+        if (damaged.contains(partition) && !damaged.awaitLeader(partition, deadlineNanos)) {
+          failure =
+              "the loss in "
+                  + partition
+                  + " is accepted, but its broker has not opened the log within "
+                  + cluster.timeoutMs()
+                  + " ms; see the log of that broker. A broker of release 1.2.0 or earlier needs"
+                  + " unclean.leader.election.enable=true on the topic";
+          failures.add(failure);
+        } else if (isAccepted) {
+          elected++;
+        }
       } catch (MillraceException e) {
         failure = e.getMessage();
         failures.add(String.valueOf(failure));

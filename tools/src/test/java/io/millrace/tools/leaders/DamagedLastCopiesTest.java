@@ -19,10 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedLastCopiesTest {
 
   @Test
-  void advisedElection_continuesALogWithoutSegmentsAtItsEnd(@TempDir Path directory) throws Exception {
+  void advisedElection_continuesALogWithoutSegmentsAtItsEnd(@TempDir Path directory)
+      throws Exception {
     Path data = directory.resolve("data");
     String elect = "leaders elect --unclean orders";
-    try (var cluster = EmbeddedCluster.start(directory, 1, Map.of("log.dirs", data.toString()), NodeEnvironment.ofProcess())) {
+    try (var cluster =
+        EmbeddedCluster.start(
+            directory, 1, Map.of("log.dirs", data.toString()), NodeEnvironment.ofProcess())) {
       assertThat(run(cluster, "topics create orders --partitions 1").code()).isZero();
       assertThat(send(cluster)).isZero();
       cluster.stop(1);
@@ -43,12 +46,14 @@ class DamagedLastCopiesTest {
   }
 
   private static Ended run(EmbeddedCluster cluster, String command) {
-    return CommandNode.execute(List.of((command + " --timeout-ms 120000 -b " + cluster.address(1)).split(" ")));
+    return CommandNode.execute(
+        List.of((command + " --timeout-ms 120000 -b " + cluster.address(1)).split(" ")));
   }
 
   private static long send(EmbeddedCluster cluster) {
     try (var producer = Producer.builder().bootstrapServers(cluster.address(1)).build()) {
-      return CommandNode.get(producer.send(ProducerRecord.of("orders", null, new byte[1]))).offset();
+      return CommandNode.get(producer.send(ProducerRecord.of("orders", null, new byte[1])))
+          .offset();
     }
   }
 }
