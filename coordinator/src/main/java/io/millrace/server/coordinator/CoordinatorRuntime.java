@@ -53,6 +53,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
   }
 
   private final Setup<S, R> setup;
+  private final ReloadPermit reloadPermit = new ReloadPermit();
   private final ConcurrentHashMap<Integer, ShardHost<S, R>> hosts = new ConcurrentHashMap<>();
 
   public CoordinatorRuntime(Setup<S, R> setup) {
@@ -80,7 +81,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
           if (current != null) {
             loop.execute(() -> current.close("leader epoch " + leaderEpoch + " begins"));
           }
-          ShardHost<S, R> host = new ShardHost<>(partition, leaderEpoch, loop, log, setup);
+          ShardHost<S, R> host =
+              new ShardHost<>(partition, leaderEpoch, loop, log, setup, reloadPermit);
           loop.execute(host::start);
           return host;
         });

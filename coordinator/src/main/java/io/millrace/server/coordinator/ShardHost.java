@@ -48,6 +48,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long MEMORY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long PERMIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A shard rejects requests while more than this waits in all shards of its coordinator. */
   private static final long MAX_WAITING_BYTES = MemoryShare.COORDINATOR_WRITES.bytes();
@@ -72,6 +73,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private final EventLoop loop;
   private final CoordinatorLog log;
   private final CoordinatorRuntime.Setup<S, R> setup;
+  private final ReloadPermit reloadPermit;
 
   /** In the order of their arrival, in which they are also rejected. */
   private final Set<Answer<?>> outstanding = new LinkedHashSet<>();
@@ -104,12 +106,14 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       int leaderEpoch,
       EventLoop loop,
       CoordinatorLog log,
-      CoordinatorRuntime.Setup<S, R> setup) {
+      CoordinatorRuntime.Setup<S, R> setup,
+      ReloadPermit reloadPermit) {
     this.partition = partition;
     this.leaderEpoch = leaderEpoch;
     this.loop = loop;
     this.log = log;
     this.setup = setup;
+    this.reloadPermit = reloadPermit;
     this.waiting = new BatchQueue(log::maxBatchBytes, setup.stats().waitingBytes());
     this.alarm = new ShardAlarm(loop, timers);
     this.shard = setup.factory().apply(partition);
@@ -459,9 +463,11 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     if (!chunk.end()) {
+      reloadPermit.renew(partition, setup.clock().monotonicNanos());
       readFrom(current, chunk.nextOffset());
       return;
     }
+    reloadPermit.release(partition);
     state = State.ACTIVE;
     readFailure = null;
     committedEnd = chunk.nextOffset();
@@ -490,22 +496,25 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
         budget.refusal("delete what is unused"));
     drop(State.POSTPONED);
     shard = setup.factory().apply(partition);
-    loadWhenThereIsRoom(budget, loadedBytes + loadedBytes / 4);
+    loadWhenThereIsRoom(budget, loadedBytes + loadedBytes / 4, MEMORY_CHECK_NANOS);
   }
 
-  private void loadWhenThereIsRoom(HeapBudget budget, long bytes) {
+  private void loadWhenThereIsRoom(HeapBudget budget, long bytes, long delayNanos) {
     loop.schedule(
         () -> {
           if (state != State.POSTPONED) {
             return;
           }
-          if (budget.hasRoomToLoad(bytes)) {
-            loadAgain();
+          if (!budget.hasRoomToLoad(bytes)) {
+            loadWhenThereIsRoom(budget, bytes, MEMORY_CHECK_NANOS);
+          } else if (reloadPermit.tryAcquire(partition, setup.clock().monotonicNanos())) {
+            state = State.LOADING;
+            start();
           } else {
-            loadWhenThereIsRoom(budget, bytes);
+            loadWhenThereIsRoom(budget, bytes, PERMIT_CHECK_NANOS);
           }
         },
-        MEMORY_CHECK_NANOS);
+        delayNanos);
   }
 
   private void reloadIf(int current, String reason) {
@@ -547,6 +556,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private void drop(State next) {
     load++;
     shard.memory().ifPresent(memory -> memory.set(0));
+    reloadPermit.release(partition);
     state = next;
     inFlight = null;
     flushScheduled = false;

@@ -59,7 +59,7 @@ class CoordinatorRuntimeTest {
     }
   }
 
-  private static final class IntCodec implements RecordCodec<Integer> {
+  static final class IntCodec implements RecordCodec<Integer> {
     @Override
     public StoredRecord encode(Integer record) {
       return new StoredRecord(ByteBuffer.allocate(4).putInt(0, record), null);

@@ -19,6 +19,7 @@ public final class MemoryLog implements CoordinatorLog {
   private boolean held;
   private boolean led = true;
   private boolean readsFail;
+  private boolean readsHang;
   private int maxBatchBytes = 1 << 20;
 
   private record Pending(List<StoredRecord> records, CompletableFuture<Void> done) {}
@@ -120,8 +121,15 @@ public final class MemoryLog implements CoordinatorLog {
     readsFail = fail;
   }
 
+  public void hangReads() {
+    readsHang = true;
+  }
+
   @Override
   public CompletableFuture<Chunk> read(long fromOffset) {
+    if (readsHang) {
+      return new CompletableFuture<>();
+    }
     if (readsFail) {
       return CompletableFuture.failedFuture(new IllegalStateException("the read failed"));
     }
