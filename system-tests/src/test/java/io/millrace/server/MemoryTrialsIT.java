@@ -57,6 +57,9 @@ class MemoryTrialsIT {
   /** For replaying a million records into a nearly full heap, on a busy machine. */
   private static final Duration LOAD_LIMIT = Duration.ofMinutes(5);
 
+  /** For one postponed shard, after memory has become free. */
+  private static final Duration RELOAD_LIMIT = Duration.ofMinutes(1);
+
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(2);
   private final List<TrialConnection> connections = new ArrayList<>();
@@ -204,14 +207,15 @@ class MemoryTrialsIT {
   @Test
   void stateThatIsLargerThanTheHeap_canBeDeleted() throws Exception {
     start("1g");
-    floodOffsets(25_000);
+    // Shards that are still loading refuse some of these groups.
+    int stored = floodOffsets(25_000);
     start("128m");
     Await.sparingly(
         "a shard is postponed", LOAD_LIMIT, () -> log().contains("until memory is free"));
 
     int deleted = 0;
-    while (deleted < 24_000) {
-      List<String> groups = awaitLoadedGroups();
+    while (deleted < stored - 1_000) {
+      List<String> groups = awaitLoadedGroups(deleted == 0 ? LOAD_LIMIT : RELOAD_LIMIT);
       deleted +=
           flood(
               groups.size(),
@@ -242,11 +246,11 @@ class MemoryTrialsIT {
     assertThat(flood(800, 7, i -> largeWrite(i % 24))).isEqualTo(800);
   }
 
-  private List<String> awaitLoadedGroups() {
+  private List<String> awaitLoadedGroups(Duration limit) {
     List<String> groups = new ArrayList<>();
     Await.sparingly(
         "more groups are loaded",
-        LOAD_LIMIT,
+        limit,
         () -> {
           var listed = (ListGroupsResponse) client.call(ListGroupsRequest.builder().build(), 4);
           listed.groups().forEach(group -> groups.add(group.groupId()));
@@ -266,9 +270,9 @@ class MemoryTrialsIT {
         .build();
   }
 
-  private void floodOffsets(int groups) throws IOException {
+  private int floodOffsets(int groups) throws IOException {
     await(ListGroupsRequest.builder().build(), 4);
-    flood(groups, 2, i -> commit("group-" + i));
+    return flood(groups, 2, i -> commit("group-" + i));
   }
 
   private void floodMembers(int count) throws IOException {
