@@ -3,8 +3,7 @@ package io.millrace.tools.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Await;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.tools.CommandNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ class BrokerLifecycleIT {
   void nodesJoinLeaveAndRestart_withoutAFailedSend() throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3)) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
-      try (Workload workload = new Workload(cluster.bootstrap(), TOPIC, PARTITIONS, 500)) {
+      try (Workload workload = new Workload(cluster, TOPIC, PARTITIONS, 500)) {
         workload.awaitProgress(500);
 
         NodeProcess joined = cluster.join(NEW);
@@ -85,18 +84,11 @@ class BrokerLifecycleIT {
   }
 
   /** Runs the {@code millrace} command and returns what it prints. */
-  private static String command(ProcessCluster cluster, int exitCode, String... arguments)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-    command.add("io.millrace.tools.Main");
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--bootstrap-server", cluster.bootstrap()));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-    return output;
+  private static String command(ProcessCluster cluster, int exitCode, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(List.of("--bootstrap-server", cluster.bootstrap()));
+    CommandNode.Ended ended = CommandNode.execute(words);
+    assertThat(ended.code()).as("%s", ended).isEqualTo(exitCode);
+    return ended.out() + ended.err();
   }
 }

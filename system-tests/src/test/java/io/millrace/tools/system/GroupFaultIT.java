@@ -136,7 +136,7 @@ class GroupFaultIT {
     try (ProcessCluster cluster = GroupClusters.start(directory, 3)) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
       List<String> names = groupsOfOneCoordinator();
-      try (Workload load = new Workload(cluster.bootstrap(), TOPIC, PARTITIONS, 120);
+      try (Workload load = new Workload(cluster, TOPIC, PARTITIONS, 120);
           Group classic =
               new Group(
                   cluster,

@@ -55,7 +55,7 @@ final class JobWorkload implements AutoCloseable {
                     set("share.isolation.level", "read_committed"))))
         .all()
         .get();
-    producer = threads.submit(this::produce);
+    producer = threads.submit(() -> produce(cluster));
     tasks = List.of(producer, threads.submit(this::work), threads.submit(this::work));
   }
 
@@ -63,7 +63,7 @@ final class JobWorkload implements AutoCloseable {
     return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
   }
 
-  private void produce() {
+  private void produce(ProcessCluster cluster) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", bootstrap, "transactional.id", "jobs", "linger.ms", 20);
     try (var client = new KafkaProducer<>(settings, new LongSerializer(), new LongSerializer())) {
@@ -75,6 +75,7 @@ final class JobWorkload implements AutoCloseable {
         jobs.forEach(
             job -> client.send(new ProducerRecord<>(TOPIC, (int) (job % PARTITIONS), null, job)));
         client.flush();
+        cluster.yieldToRestarts();
         if (round % 5 == 4) {
           client.abortTransaction();
         } else {

@@ -51,8 +51,7 @@ class KillIT {
   private void losesNothing(BrokerKind kind, Trouble trouble) throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(kind, directory, 3, Map.of())) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
-      try (Workload load =
-          new Workload(cluster.bootstrap(), TOPIC, PARTITIONS, RECORDS_PER_SECOND)) {
+      try (Workload load = new Workload(cluster, TOPIC, PARTITIONS, RECORDS_PER_SECOND)) {
         trouble.make(cluster, load);
         cluster.awaitInSync(TOPIC);
         load.finish();

@@ -78,11 +78,8 @@ final class MemberProcess implements AutoCloseable {
       all.store(writer, null);
     }
     return launch(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        QuickJvm.command(
             "-Xmx128m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
             "-cp",
             version.classPath(),
             MemberProcessMain.class.getName(),

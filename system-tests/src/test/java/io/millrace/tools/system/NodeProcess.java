@@ -3,6 +3,8 @@ package io.millrace.tools.system;
 import io.millrace.testing.HiddenFailures;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +18,16 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeProcess implements AutoCloseable {
 
+  private static final long READY = -1;
+
   private final int id;
   private final Path directory;
   private final Path config;
   private final BrokerKind restartKind;
   private Process process;
+
+  /** Where the output of a restart begins, or READY once that restart is complete. */
+  private long restartOffset = READY;
 
   private NodeProcess(BrokerKind kind, int id, Path directory, Path config, Process process) {
     this.restartKind = kind == BrokerKind.LAUNCHED ? kind : BrokerKind.chosen();
@@ -120,11 +127,28 @@ final class NodeProcess implements AutoCloseable {
     restartAs(restartKind);
   }
 
-  void restartAs(BrokerKind kind) throws IOException {
+  synchronized void restartAs(BrokerKind kind) throws IOException {
     if (process.isAlive()) {
       throw new IllegalStateException("node " + id + " still runs");
     }
+    restartOffset = kind == BrokerKind.KAFKA ? READY : Files.size(directory.resolve("output.log"));
     process = launch(kind, directory, config);
+  }
+
+  /** Whether the node has been started again, but does not serve clients yet. Any thread. */
+  synchronized boolean isRestarting() {
+    if (restartOffset == READY || !process.isAlive()) {
+      return false;
+    }
+    try (InputStream output = Files.newInputStream(directory.resolve("output.log"))) {
+      output.skipNBytes(restartOffset);
+      if (new String(output.readAllBytes(), StandardCharsets.UTF_8).contains("Ready for clients")) {
+        restartOffset = READY;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return restartOffset != READY;
   }
 
   @Override

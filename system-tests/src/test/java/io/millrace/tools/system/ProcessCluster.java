@@ -11,8 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,7 +25,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 /** A cluster of processes on loopback, with an unmodified Kafka admin client. Not thread-safe. */
 final class ProcessCluster implements AutoCloseable {
 
-  private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+  private static final Duration RESTART_PAUSE = Duration.ofMillis(250);
+
+  private final Map<Integer, NodeProcess> nodes = new ConcurrentSkipListMap<>();
   private final Map<Integer, Integer> ports = new HashMap<>();
   private final Admin admin;
   private final Path directory;
@@ -132,6 +135,16 @@ final class ProcessCluster implements AutoCloseable {
 
   List<NodeProcess> nodes() {
     return List.copyOf(nodes.values());
+  }
+
+  /**
+   * Pauses the calling workload briefly if a node is restarting. That node takes no part in the
+   * load yet, and its JVM needs the CPU. Any thread.
+   */
+  void yieldToRestarts() {
+    if (nodes.values().stream().anyMatch(NodeProcess::isRestarting)) {
+      LockSupport.parkNanos(RESTART_PAUSE.toNanos());
+    }
   }
 
   void awaitBrokers(int count) {

@@ -49,7 +49,7 @@ class RollingUpgradeIT {
                 "share.coordinator.state.topic.num.partitions",
                 "3"))) {
       cluster.createTopic("records", 3, 3);
-      try (Workload records = new Workload(cluster.bootstrap(), "records", 3, 200);
+      try (Workload records = new Workload(cluster, "records", 3, 200);
           JobWorkload jobs = new JobWorkload(cluster)) {
         jobs.awaitProgress();
         for (Step step : STEPS) {

@@ -46,6 +46,16 @@ final class Workload implements AutoCloseable {
   private volatile boolean stopped;
 
   Workload(String bootstrap, String topic, int partitions, int recordsPerSecond) {
+    this(bootstrap, topic, partitions, recordsPerSecond, () -> {});
+  }
+
+  /** While a node restarts, this workload sends the same records in fewer requests. */
+  Workload(ProcessCluster cluster, String topic, int partitions, int recordsPerSecond) {
+    this(cluster.bootstrap(), topic, partitions, recordsPerSecond, cluster::yieldToRestarts);
+  }
+
+  private Workload(
+      String bootstrap, String topic, int partitions, int recordsPerSecond, Runnable extraPause) {
     this.bootstrap = bootstrap;
     this.topic = topic;
     this.partitions = partitions;
@@ -58,11 +68,11 @@ final class Workload implements AutoCloseable {
     properties.put("linger.ms", "2");
     producer =
         new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
-    sender = new Thread(() -> send(recordsPerSecond), "workload-sender");
+    sender = new Thread(() -> send(recordsPerSecond, extraPause), "workload-sender");
     sender.start();
   }
 
-  private void send(int recordsPerSecond) {
+  private void send(int recordsPerSecond, Runnable extraPause) {
     long started = System.nanoTime();
     for (long number = 0; !stopped; number++) {
       int partition = (int) (number % partitions);
@@ -85,6 +95,7 @@ final class Workload implements AutoCloseable {
       long wait = due - System.nanoTime();
       if (wait > 0) {
         java.util.concurrent.locks.LockSupport.parkNanos(wait);
+        extraPause.run();
       }
     }
   }
