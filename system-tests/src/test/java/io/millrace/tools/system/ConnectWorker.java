@@ -96,7 +96,7 @@ final class ConnectWorker implements AutoCloseable {
   /** Waits until the list of connectors reports a failure with this text, and returns the list. */
   String awaitFailure(String text) {
     StringBuilder list = new StringBuilder();
-    Await.until(
+    Await.sparingly(
         "a failed task",
         Duration.ofSeconds(90),
         () -> {

@@ -102,15 +102,13 @@ class StreamsGroupIT {
     Path program = Path.of("src/test/resources/io/millrace/tools/system/CountEvents.java");
     ProcessBuilder builder =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("millrace.kafka-tools") + File.separator + "*",
-                program.toString(),
-                cluster.bootstrap(),
-                directory.resolve("state-" + name).toString())
+                QuickJvm.command(
+                    "-Xmx256m",
+                    "-cp",
+                    System.getProperty("millrace.kafka-tools") + File.separator + "*",
+                    program.toString(),
+                    cluster.bootstrap(),
+                    directory.resolve("state-" + name).toString()))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()));
     builder.environment().remove("JAVA_TOOL_OPTIONS");
