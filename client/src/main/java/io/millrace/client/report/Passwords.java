@@ -11,6 +11,7 @@ public final class Passwords {
   private static final Pattern KEY =
       Pattern.compile(
           "(?i)(password|passwd|passphrase|secret|token|credentials?|jaas\\.config|user\\.info"
+              + "|header\\.authorization|sas-token\\..+|\\.sse\\.key"
               + "|(api|access|account|secret|private|keystore)[._-]?key)$");
 
   /** A parameter such as password=x, or the password in user:x@host. */

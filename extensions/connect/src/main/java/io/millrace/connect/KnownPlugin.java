@@ -1,5 +1,6 @@
 package io.millrace.connect;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,18 +19,39 @@ public enum KnownPlugin {
       "(io\\.debezium\\.connector\\.postgresql\\.)?Postgres.*"),
   JDBC(
       "io.debezium:debezium-connector-jdbc:tar.gz:plugin:3.6.0.Final",
-      "(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink.*");
+      "(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink.*"),
+  /** The sink's POM names no file formats, file systems or drivers. */
+  ICEBERG(
+      "org.apache.iceberg:iceberg-kafka-connect:1.12.0",
+      "(org\\.apache\\.iceberg\\.connect\\.)?IcebergSink.*",
+      "org.apache.iceberg:iceberg-parquet:1.12.0",
+      "org.apache.iceberg:iceberg-orc:1.12.0",
+      "org.apache.iceberg:iceberg-aws:1.12.0",
+      "org.apache.iceberg:iceberg-aws-bundle:1.12.0",
+      "org.apache.hadoop:hadoop-client-api:3.4.3",
+      "org.apache.hadoop:hadoop-client-runtime:3.4.3",
+      "org.xerial:sqlite-jdbc:3.53.4.0",
+      "org.postgresql:postgresql:42.7.15");
 
   private final String coordinates;
   private final String classes;
 
-  KnownPlugin(String coordinates, String classes) {
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  private final List<String> libraries;
+
+  KnownPlugin(String coordinates, String classes, String... libraries) {
     this.coordinates = coordinates;
     this.classes = classes;
+    this.libraries = List.of(libraries);
   }
 
   public String coordinates() {
     return coordinates;
+  }
+
+  /** The coordinates of jars that the plugin needs besides the dependencies in its POM. */
+  public List<String> libraries() {
+    return libraries;
   }
 
   public String shortName() {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.IcebergPreset;
 import io.millrace.connect.api.Presets;
 import io.millrace.connect.api.Review;
 import io.millrace.connect.api.SettingNames;
@@ -137,6 +138,7 @@ final class ConfigOptions {
     List<String> missingTables = TableCheck.warnings(api, config);
     Review review = api.review(config);
     review.warnings().addAll(missingTables);
+    IcebergPreset.reviewTimestamps(config, review);
     SettingNames.check(
         config.keySet(), api.settingNames(config.getOrDefault(ConfigCheck.CLASS, "")), review);
     if (!review.refusals().isEmpty() && api.names().contains(name)) {
@@ -168,7 +170,10 @@ final class ConfigOptions {
     if (config.containsKey("connection.url")) {
       return "connection.password";
     }
+    if (config.containsKey("iceberg.catalog.jdbc.user")) {
+      return "iceberg.catalog.jdbc.password";
+    }
     throw CommandFailure.usage(
-        "--password-file needs a connector with database.hostname or connection.url; for others, put the password into the config file");
+        "--password-file needs a connector with database.hostname, connection.url or iceberg.catalog.jdbc.user; for others, put the password into the config file");
   }
 }

@@ -1,9 +1,7 @@
 package io.millrace.tools.connect;
 
 import io.millrace.connect.ConnectDirectory;
-import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.install.Installer;
-import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.node.NodeState;
@@ -31,7 +29,6 @@ import picocli.CommandLine.Parameters;
       "  millrace connect install                                      only the runtime"
     })
 final class ConnectInstallCommand implements Callable<Integer> {
-  private static final long RELOAD_SECONDS = 120;
 
   @Mixin private WorkerOption worker;
   @Mixin private DownloadOption download;
@@ -40,7 +37,7 @@ final class ConnectInstallCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PLUGIN",
       description =
-          "file, postgres, jdbc or mirror; GROUP:ARTIFACT[:EXTENSION[:CLASSIFIER]]:VERSION; or a jar, zip or tar.gz file.")
+          "file, postgres, jdbc, iceberg or mirror; GROUP:ARTIFACT[:EXTENSION[:CLASSIFIER]]:VERSION; or a jar, zip or tar.gz file.")
   private List<String> plugins = new ArrayList<>();
 
   @Override
@@ -53,7 +50,7 @@ final class ConnectInstallCommand implements Callable<Integer> {
       installer.requireRuntime();
     }
     if (worker.running().filter(state -> state.phase() == NodeState.Phase.READY).isPresent()) {
-      awaitReload(worker.api(), directory.pluginStamp());
+      worker.awaitPlugins(console);
     } else {
       console.say(
           "Kafka Connect "
@@ -70,16 +67,5 @@ final class ConnectInstallCommand implements Callable<Integer> {
           new TreeMap<>(Map.of("plugin", plugin.name(), "classes", plugin.classes())));
     }
     console.say("Installed " + plugin.name() + ": " + String.join(", ", plugin.classes()));
-  }
-
-  private void awaitReload(ConnectApi api, String stamp) throws InterruptedException {
-    console.say("Waiting for the worker to load its plugins.");
-    if (!Polling.until(RELOAD_SECONDS, () -> api.hasLoaded(stamp))) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
-          "the worker is not ready after " + RELOAD_SECONDS + " s",
-          "To see why: " + worker.command("connect status"));
-    }
-    console.say("The worker is ready. Any other workers need the same plugins.");
   }
 }

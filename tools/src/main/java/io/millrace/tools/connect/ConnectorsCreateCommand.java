@@ -1,6 +1,7 @@
 package io.millrace.tools.connect;
 
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.IcebergPreset;
 import io.millrace.connect.api.Presets;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
       "  millrace connectors create my-connector.json",
       "  millrace connectors create shop --from-postgres postgresql://app@db/shop --table orders --password-file pw",
       "  millrace connectors create sums --to-jdbc postgresql://app@db/shop --topic totals --table totals --key id",
+      "  millrace connectors create lake --to-iceberg warehouse --topic sales --table shop.sales --avro",
       "  millrace connectors create lines --from-file app.log --topic logs",
       "  millrace connectors create copy --to-file copy.txt --topic logs",
       "  millrace connectors create old --from-kafka kafka1:9092 --topic 'orders.*'"
@@ -37,6 +39,7 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
   @Mixin private PresetOptions preset;
   @Mixin private ConfigOptions changes;
   @Mixin private WaitOption wait;
+  @Mixin private DownloadOption download;
   @Mixin private Console console;
 
   @Parameters(
@@ -63,7 +66,7 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
     }
     if (file != null ? hasPreset : !hasPreset && changes.isEmpty()) {
       throw CommandFailure.usage(
-          "give either a config file, or one of --from-postgres, --to-jdbc, --from-file, --to-file and --from-kafka");
+          "give either a config file, or one of --from-postgres, --to-jdbc, --to-iceberg, --from-file, --to-file and --from-kafka");
     }
     ConnectorFile given =
         file == null ? new ConnectorFile(Map.of(), "RUNNING") : ConnectorFile.read(file);
@@ -75,6 +78,7 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
               + name
               + "', expected 1 to 200 characters without / \\ % or ;");
     }
+    IcebergPreset iceberg = preset.iceberg();
     ConnectApi api = worker.readyApi();
     if (api.names().contains(name)) {
       throw new CommandFailure(
@@ -82,11 +86,15 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
           "connector " + name + " already exists",
           "To change it: millrace connectors update --help");
     }
+    if (iceberg != null && !changes.isDryRun()) {
+      IcebergSetup.install(worker, download, console);
+    }
     Map<String, String> config =
         changes.prepare(api, name, hasPreset ? preset.config(name, api) : given.config(), console);
     if (changes.isDryRun()) {
       return ExitCode.OK;
     }
+    IcebergSetup.prepare(iceberg, config, api);
     api.create(name, config, given.state());
     console.say("Created connector " + name + ".");
     if (given.state().equals("RUNNING")) {
@@ -100,6 +108,10 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
               + ShellWord.of(topic)
               + " --from-beginning"
               + (config.containsValue(Presets.AVRO) ? " --decode" : ""));
+    }
+    if (code == ExitCode.OK && iceberg != null) {
+      console.say(
+          "Rows appear in " + iceberg.table() + " with each commit, by default once a minute.");
     }
     return code;
   }

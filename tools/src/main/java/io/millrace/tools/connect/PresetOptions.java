@@ -3,11 +3,13 @@ package io.millrace.tools.connect;
 import io.millrace.client.Admin;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.IcebergPreset;
 import io.millrace.connect.api.KafkaLogin;
 import io.millrace.connect.api.Presets;
 import io.millrace.connect.api.SqlNames;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.input.SettingsFile;
+import io.millrace.tools.input.TypedPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +30,18 @@ final class PresetOptions {
   private static final Map<String, List<String>> KINDS =
       new TreeMap<>(
           Map.of(
-              "--from-file", List.of("--topic"),
-              "--to-file", List.of("--topic"),
-              "--from-postgres", List.of("--table", "--rows?"),
-              "--to-jdbc", List.of("--topic", "--table", "--key?", "--deletes?"),
-              "--from-kafka", List.of("--topic", "--source-config?")));
+              "--from-file",
+              List.of("--topic"),
+              "--to-file",
+              List.of("--topic"),
+              "--from-postgres",
+              List.of("--table", "--rows?"),
+              "--to-jdbc",
+              List.of("--topic", "--table", "--key?", "--deletes?"),
+              "--to-iceberg",
+              List.of("--topic", "--table", "--catalog?", "--maven-settings?"),
+              "--from-kafka",
+              List.of("--topic", "--source-config?")));
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -60,6 +69,13 @@ final class PresetOptions {
       paramLabel = "URL",
       description = "Write the JSON objects in --topic to --table, which must exist.")
   private @Nullable String toJdbc;
+
+  @Option(
+      names = "--to-iceberg",
+      paramLabel = "WAREHOUSE",
+      description =
+          "Append the values in --topic to the Iceberg table --table, in a directory or under s3://BUCKET/PREFIX. Installs Apache's sink if the worker lacks it.")
+  private @Nullable String toIceberg;
 
   @Option(
       names = "--from-kafka",
@@ -100,6 +116,13 @@ final class PresetOptions {
       description =
           "With --key: take these columns from the record's key, and delete the row for a tombstone.")
   private boolean deletes;
+
+  @Option(
+      names = "--catalog",
+      paramLabel = "URL",
+      description =
+          "With --to-iceberg: a REST, PostgreSQL or JDBC catalog. Default: the SQLite file catalog.db in the directory.")
+  private @Nullable String catalog;
 
   @Option(
       names = "--source-config",
@@ -151,7 +174,24 @@ final class PresetOptions {
       return ConfigCheck.withLiteralPassword(
           api, Presets.toJdbc(toJdbc, topics, only(tables, "--table"), key, deletes));
     }
+    IcebergPreset iceberg = iceberg();
+    if (iceberg != null) {
+      return ConfigCheck.withLiteralPassword(api, iceberg.config(topics, api.clusterId()));
+    }
     return fromKafka == null ? Map.of() : mirror(name, fromKafka, api);
+  }
+
+  /** Null for other kinds of connector. */
+  @Nullable IcebergPreset iceberg() {
+    if (toIceberg == null) {
+      return null;
+    }
+    String warehouse = toIceberg.startsWith("~") ? TypedPaths.of(toIceberg).toString() : toIceberg;
+    IcebergPreset preset = new IcebergPreset(warehouse, catalog, only(tables, "--table"));
+    if (preset.directory().filter(Files::isRegularFile).isPresent()) {
+      throw CommandFailure.usage("--to-iceberg is " + toIceberg + ", which is not a directory");
+    }
+    return preset;
   }
 
   /**

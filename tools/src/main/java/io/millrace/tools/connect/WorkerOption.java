@@ -3,6 +3,7 @@ package io.millrace.tools.connect;
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.NameKind;
 import io.millrace.tools.input.TypedPaths;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Option;
 
 /** Selects a worker by its directory. */
 final class WorkerOption {
+  private static final long RELOAD_SECONDS = 120;
+
   @Option(
       names = "--dir",
       paramLabel = "DIR",
@@ -76,6 +79,20 @@ final class WorkerOption {
           "It may have lost its brokers. To check them: millrace cluster status");
     }
     return api;
+  }
+
+  /** Waits until the running worker has loaded the installed plugins. */
+  void awaitPlugins(Console console) throws IOException, InterruptedException {
+    ConnectApi api = api();
+    String stamp = directory().pluginStamp();
+    console.say("Waiting for the worker to load its plugins.");
+    if (!Polling.until(RELOAD_SECONDS, () -> api.hasLoaded(stamp))) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "the worker is not ready after " + RELOAD_SECONDS + " s",
+          "To see why: " + command("connect status"));
+    }
+    console.say("The worker is ready. Any other workers need the same plugins.");
   }
 
   /** Like {@link #readyApi}, and also checks that the connector exists. */

@@ -44,6 +44,11 @@ class ConnectorInputTest {
     "create a --from-postgres url, 2, --from-postgres needs --table",
     "create a --to-file f --topic t --rows, 2, --rows does not go with --to-file",
     "create a --to-file f --from-file g, 2, cannot be combined",
+    "create a --to-iceberg w --topic t --table t, 2, expected NAMESPACE.TABLE",
+    "create a --to-iceberg s3://b --topic t --table n.t, 2, together with --catalog",
+    "create a --to-iceberg w --topic t --table n.t --catalog hive, 2, --catalog must look like",
+    "create a --to-iceberg pom.xml --topic t --table n.t, 2, is not a directory",
+    "create a --to-file f --topic t --catalog c, 2, --catalog does not go with --to-file",
     "create a;b --to-file f --topic t, 2, name is",
     "create a, 2, give either a config file",
     "list, 3, connect start --daemon"

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.KnownPlugin;
 import io.millrace.text.TextFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -131,6 +132,13 @@ public final class ConnectApi {
     return types;
   }
 
+  /** Whether the worker has loaded a connector of this plugin, however that was installed. */
+  public boolean has(KnownPlugin plugin) {
+    return connectorTypes().keySet().stream()
+        .map(KnownPlugin::providing)
+        .anyMatch(Optional.of(plugin)::equals);
+  }
+
   /** The settings that a connector declares as passwords. */
   Set<String> passwordKeys(String connectorClass) {
     return get("/connector-plugins/" + encode(connectorClass) + "/config")
@@ -169,6 +177,11 @@ public final class ConnectApi {
   /** Whether the topics of a sink are known to have records. */
   public boolean hasRecords(Map<String, String> config) {
     return send("POST", "/millrace/has-records", config).body().asBoolean();
+  }
+
+  /** Prepares the topic through which the tasks of Iceberg's sink agree on commits. */
+  public void prepareControlTopic(Map<String, String> config) {
+    call("POST", "/millrace/control-topic", config);
   }
 
   /** Why a PostgreSQL source gets no changes; empty for other connectors. */

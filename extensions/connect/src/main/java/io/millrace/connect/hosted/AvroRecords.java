@@ -38,6 +38,7 @@ public final class AvroRecords implements Converter {
   private final BoundedCache<org.apache.avro.Schema, AvroToConnect> readers =
       new BoundedCache<>(CACHED_SCHEMAS);
   private RecordPart part = RecordPart.VALUE;
+  private AvroTimestamps timestamps = AvroTimestamps.NUMBERS;
   private @Nullable SchemaSerializers serializers;
   private Deserializer.@Nullable WithHeaders<SchemaDeserializers.AvroValue> deserializer;
 
@@ -50,6 +51,7 @@ public final class AvroRecords implements Converter {
             configs.containsKey(RegistrySettings.URLS)
                 ? configs
                 : Host.current().settings().registry());
+    timestamps = AvroTimestamps.of(configs.get(AvroTimestamps.SETTING));
     part = isKey ? RecordPart.KEY : RecordPart.VALUE;
     serializers =
         isKey ? SchemaSerializers.forKeys(registry) : SchemaSerializers.forValues(registry);
@@ -117,7 +119,9 @@ public final class AvroRecords implements Converter {
     }
     try {
       var avro = requireNonNull(requireNonNull(deserializer).deserialize(topic, headers, bytes));
-      return readers.get(avro.schema(), AvroToConnect::new).convert(avro.value());
+      return readers
+          .get(avro.schema(), schema -> new AvroToConnect(schema, timestamps))
+          .convert(avro.value());
     } catch (RuntimeException e) {
       throw failure("cannot read a " + part + " of " + topic, e);
     }

@@ -35,9 +35,11 @@ final class AvroToConnect {
   private final Map<Use, org.apache.kafka.connect.data.Schema> records = new HashMap<>();
 
   private final Schema source;
+  private final AvroTimestamps timestamps;
   private final org.apache.kafka.connect.data.Schema result;
 
-  AvroToConnect(Schema avro) {
+  AvroToConnect(Schema avro, AvroTimestamps timestamps) {
+    this.timestamps = timestamps;
     source = avro;
     result = map(avro, false);
   }
@@ -88,7 +90,10 @@ final class AvroToConnect {
             case "time-millis" -> Time.builder();
             default -> SchemaBuilder.int32();
           };
-      case LONG -> kind.equals("timestamp-millis") ? Timestamp.builder() : SchemaBuilder.int64();
+      case LONG ->
+          kind.equals("timestamp-millis") || timestamps.converts(avro)
+              ? Timestamp.builder()
+              : SchemaBuilder.int64();
       case FLOAT -> SchemaBuilder.float32();
       case DOUBLE -> SchemaBuilder.float64();
       case BOOLEAN -> SchemaBuilder.bool();
@@ -124,7 +129,7 @@ final class AvroToConnect {
     }
   }
 
-  private static @Nullable Object convert(
+  private @Nullable Object convert(
       Schema avro, org.apache.kafka.connect.data.Schema target, @Nullable Object value) {
     if (value == null) {
       return null;
@@ -135,19 +140,21 @@ final class AvroToConnect {
         return convert(branch, target, value);
       }
       Field chosen = target.field(branch.getFullName());
-      return new Struct(target).put(chosen, convert(branch, chosen.schema(), value));
+      return newStruct(target).put(chosen, convert(branch, chosen.schema(), value));
     }
     return switch (Objects.toString(target.name(), "")) {
       case Decimal.LOGICAL_NAME -> Decimal.toLogical(target, bytes(value));
       case Date.LOGICAL_NAME -> Date.toLogical(target, (Integer) value);
       case Time.LOGICAL_NAME -> Time.toLogical(target, (Integer) value);
-      case Timestamp.LOGICAL_NAME -> Timestamp.toLogical(target, (Long) value);
+      case Timestamp.LOGICAL_NAME ->
+          timestamps.converts(avro)
+              ? timestamps.convert(avro, (Long) value)
+              : Timestamp.toLogical(target, (Long) value);
       default -> byType(avro, target, value);
     };
   }
 
-  private static Object byType(
-      Schema avro, org.apache.kafka.connect.data.Schema target, Object value) {
+  private Object byType(Schema avro, org.apache.kafka.connect.data.Schema target, Object value) {
     return switch (target.type()) {
       case INT8 -> ((Number) value).byteValue();
       case INT16 -> ((Number) value).shortValue();
@@ -162,7 +169,7 @@ final class AvroToConnect {
       }
       case MAP -> dictionary(avro, target, value);
       case STRUCT -> {
-        Struct struct = new Struct(target);
+        Struct struct = newStruct(target);
         for (Field field : target.fields()) {
           Schema member = avro.getFields().get(field.index()).schema();
           struct.put(
@@ -173,7 +180,11 @@ final class AvroToConnect {
     };
   }
 
-  private static Object dictionary(
+  private Struct newStruct(org.apache.kafka.connect.data.Schema target) {
+    return timestamps == AvroTimestamps.MICROS ? new MicrosStruct(target) : new Struct(target);
+  }
+
+  private Object dictionary(
       Schema avro, org.apache.kafka.connect.data.Schema target, Object value) {
     Map<@Nullable Object, @Nullable Object> converted = new LinkedHashMap<>();
     if (value instanceof Map<?, ?> map) {

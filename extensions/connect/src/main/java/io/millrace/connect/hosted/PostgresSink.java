@@ -76,7 +76,8 @@ public final class PostgresSink extends SinkConnector {
       // An empty table has no topic yet, and our consumer would create it with the broker's
       // defaults.
       try (Topics topics = new Topics()) {
-        Topics.of(given).forEach(topic -> topics.create(topic, recordLimit));
+        Topics.of(given)
+            .forEach(topic -> topics.create(topic, Map.of("max.message.bytes", recordLimit)));
       }
     }
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.IcebergPreset;
 import io.millrace.connect.api.Obstacle;
 import io.millrace.connect.api.Review;
 import io.millrace.connect.postgres.ReplicationSlot;
@@ -135,6 +136,23 @@ public final class RestExtension implements ConnectRestExtension {
             .filter(topics.names()::contains)
             .anyMatch(topic -> topics.start(topic).firstValue() != null);
       }
+    }
+
+    /**
+     * Creates the control topic of Iceberg's sink, and gives the sink's coordinator an offset
+     * there. Without an offset, a coordinator starts at the topic's end, so a crash during the
+     * first commit would lose the files that were already announced.
+     */
+    @POST
+    @Path("/control-topic")
+    public Map<String, String> prepareControlTopic(Map<String, String> sink) {
+      String topic = sink.getOrDefault(IcebergPreset.CONTROL_TOPIC, "");
+      try (Topics topics = new Topics()) {
+        // All events of a task have the same key, so compaction would drop announcements.
+        topics.create(topic, Map.of("cleanup.policy", "delete"));
+        topics.startAtEnd(Topics.group(sink) + "-coord", topic);
+      }
+      return Map.of("topic", topic);
     }
 
     @POST

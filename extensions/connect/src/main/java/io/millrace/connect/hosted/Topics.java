@@ -3,8 +3,10 @@ package io.millrace.connect.hosted;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -81,19 +83,38 @@ final class Topics implements AutoCloseable {
   }
 
   /** Creates a topic with one partition, unless it exists. */
-  void create(String topic, String recordLimit) {
+  void create(String topic, Map<String, String> configs) {
     try {
       if (!names().contains(topic)) {
         await(
             admin
                 .createTopics(
-                    List.of(
-                        new NewTopic(topic, Optional.of(1), Optional.empty())
-                            .configs(Map.of("max.message.bytes", recordLimit))))
+                    List.of(new NewTopic(topic, Optional.of(1), Optional.empty()).configs(configs)))
                 .all());
       }
     } catch (TopicExistsException e) {
-      // The source has just created it.
+      // Another connector has just created it.
+    }
+  }
+
+  /** Commits the end of a topic for a group, unless the group has an offset there. */
+  void startAtEnd(String group, String topic) {
+    Map<String, Object> settings = new HashMap<>(client);
+    settings.putAll(Map.of("group.id", group, "enable.auto.commit", false));
+    try (var consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      // A broker may not know a new topic yet. Unlike partitionsFor, the calls below wait for it.
+      Set<TopicPartition> partitions = new HashSet<>(Set.of(new TopicPartition(topic, 0)));
+      consumer
+          .partitionsFor(topic)
+          .forEach(info -> partitions.add(new TopicPartition(topic, info.partition())));
+      if (consumer.committed(partitions).values().stream().allMatch(Objects::isNull)) {
+        Map<TopicPartition, OffsetAndMetadata> ends = new HashMap<>();
+        consumer
+            .endOffsets(partitions)
+            .forEach((partition, end) -> ends.put(partition, new OffsetAndMetadata(end)));
+        consumer.commitSync(ends);
+      }
     }
   }
 

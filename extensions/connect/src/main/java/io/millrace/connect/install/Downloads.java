@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.eclipse.aether.DefaultRepositorySystemSession;
 import org.eclipse.aether.RepositoryException;
 import org.eclipse.aether.artifact.Artifact;
+import org.eclipse.aether.artifact.DefaultArtifact;
 import org.eclipse.aether.collection.CollectRequest;
 import org.eclipse.aether.graph.Dependency;
 import org.eclipse.aether.graph.Exclusion;
@@ -53,14 +55,16 @@ public final class Downloads {
   /**
    * Downloads a jar with its runtime dependencies, or a single archive.
    *
+   * @param libraries the coordinates of further jars. All jars share one version of each dependency
    * @param excluded GROUP:ARTIFACT of dependencies to leave out
    */
-  List<Artifact> get(Artifact artifact, List<String> excluded) throws IOException {
+  List<Artifact> get(Artifact artifact, List<String> libraries, List<String> excluded)
+      throws IOException {
     progress.accept("Getting " + artifact);
     MavenRuntime runtime = new MavenRuntime();
     try (Context maven = open(runtime)) {
       List<Artifact> artifacts =
-          resolve(runtime, maven, artifact, excluded).stream()
+          resolve(runtime, maven, artifact, libraries, excluded).stream()
               .map(ArtifactResult::getArtifact)
               .toList();
       for (Artifact resolved : artifacts) {
@@ -118,7 +122,11 @@ public final class Downloads {
   }
 
   private List<ArtifactResult> resolve(
-      MavenRuntime runtime, Context maven, Artifact artifact, List<String> excluded)
+      MavenRuntime runtime,
+      Context maven,
+      Artifact artifact,
+      List<String> libraries,
+      List<String> excluded)
       throws RepositoryException {
     DefaultRepositorySystemSession session = session(maven).setOffline(runtime.isOffline());
     if (!artifact.getExtension().equals("jar")) {
@@ -135,7 +143,9 @@ public final class Downloads {
             .toList();
     CollectRequest graph =
         new CollectRequest(
-            List.of(new Dependency(artifact, "runtime", false, exclusions)),
+            Stream.concat(Stream.of(artifact), libraries.stream().map(DefaultArtifact::new))
+                .map(jar -> new Dependency(jar, "runtime", false, exclusions))
+                .toList(),
             null,
             runtime.repositories(maven));
     return maven

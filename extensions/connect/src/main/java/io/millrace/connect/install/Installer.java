@@ -75,6 +75,7 @@ public final class Installer implements AutoCloseable {
     Path staged = stage("runtime");
     download(
         new DefaultArtifact("org.apache.kafka:connect-runtime:" + ConnectDirectory.RUNTIME_VERSION),
+        List.of(),
         IN_MILLRACE,
         staged);
     publish(staged, directory.ownRuntime());
@@ -88,7 +89,7 @@ public final class Installer implements AutoCloseable {
     Optional<KnownPlugin> known = KnownPlugin.named(source);
     if (known.isPresent() || COORDINATES.matcher(source).matches()) {
       Artifact artifact = new DefaultArtifact(known.map(KnownPlugin::coordinates).orElse(source));
-      download(artifact, IN_RUNTIME, staged);
+      download(artifact, known.map(KnownPlugin::libraries).orElse(List.of()), IN_RUNTIME, staged);
       return List.of(
           checkAndPublish(staged, known.isPresent() ? source : artifact.getArtifactId()));
     }
@@ -169,8 +170,9 @@ public final class Installer implements AutoCloseable {
     Files.move(staged, archive, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private void download(Artifact wanted, List<String> excluded, Path target) throws IOException {
-    for (Artifact artifact : downloads.get(wanted, excluded)) {
+  private void download(Artifact wanted, List<String> libraries, List<String> excluded, Path target)
+      throws IOException {
+    for (Artifact artifact : downloads.get(wanted, libraries, excluded)) {
       Path file = artifact.getFile().toPath();
       if (!wanted.getExtension().equals("jar")) {
         Archives.unpack(file, target, Archives.BYTES_MAX);

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -157,6 +160,45 @@ class AvroRecordsTest {
         .hasToString(
             "Struct{item=Struct{int=1},next=Struct{item=Struct{Color=RED},next=Struct{item=Struct{int=3}}}}");
     assertThat(roundTrip(read.schema(), read.value()).value()).hasToString(read.value().toString());
+  }
+
+  @Test
+  void timestampsInMicroseconds_areNumbersUnlessASinkAsksForTimestamps() {
+    Instant time = Instant.parse("1969-12-31T23:59:59.000001Z");
+
+    assertTimesAreRead(Map.of(), Schema.INT64_SCHEMA, -999_999L);
+    assertTimesAreRead(Map.of("timestamps", "millis"), Timestamp.SCHEMA, java.util.Date.from(time));
+    assertTimesAreRead(
+        Map.of("timestamps", "micros"), Timestamp.SCHEMA, time.atOffset(ZoneOffset.UTC));
+    assertThatThrownBy(() -> AvroTimestamps.of("nanos"))
+        .hasMessageContainingAll("nanos", "numbers, millis or micros");
+  }
+
+  private void assertTimesAreRead(Map<String, String> settings, Schema type, Object expected) {
+    schemas.add(
+        """
+        {"type": "record", "name": "Times", "fields": [
+          {"name": "at", "type": TIME},
+          {"name": "local", "type": {"type": "long", "logicalType": "local-timestamp-micros"}},
+          {"name": "never", "type": ["null", TIME]},
+          {"name": "lists", "type": {"type": "map", "values": {"type": "array", "items": TIME}}},
+          {"name": "inner", "type": {"type": "record", "name": "Inner", "fields": [{"name": "at", "type": TIME}]}}]}"""
+            .replace("TIME", "{\"type\": \"long\", \"logicalType\": \"timestamp-micros\"}"));
+    String json = "{'at': T, 'local': T, 'never': null, 'lists': {'a': [T]}, 'inner': {'at': T}}";
+    byte[] payload = parsed(0).encode(json.replace("T", "-999999").replace('\'', '"'));
+    Map<String, String> config = new HashMap<>(settings);
+    config.put("schema.registry.url", "http://127.0.0.1:" + registry.getAddress().getPort());
+    AvroRecords reader = new AvroRecords();
+    reader.configure(config, false);
+
+    Struct row = (Struct) reader.toConnectData("t", Framed.write(1, payload)).value();
+
+    assertThat(row.schema().field("at").schema()).isEqualTo(type);
+    assertThat(row.get("at")).isEqualTo(expected);
+    assertThat(row.getWithoutDefault("local")).isEqualTo(expected);
+    assertThat(row.get("never")).isNull();
+    assertThat(row.get("lists")).isEqualTo(Map.of("a", List.of(expected)));
+    assertThat(row.getStruct("inner").get("at")).isEqualTo(expected);
   }
 
   @Test

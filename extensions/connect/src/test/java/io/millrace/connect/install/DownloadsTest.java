@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +88,20 @@ class DownloadsTest {
   }
 
   @Test
+  void furtherLibraries_comeWithTheirDependencies_andEachJarComesOnce() throws IOException {
+    publish("sink", "");
+    String coordinates = "org.apache.kafka:%s:" + ConnectDirectory.RUNTIME_VERSION;
+    List<String> libraries =
+        List.of(coordinates.formatted("connect-runtime"), coordinates.formatted("sink"));
+    Downloads downloads = new Downloads(temporary.resolve("settings.xml"), line -> {});
+
+    assertThat(
+            downloads.get(new DefaultArtifact(coordinates.formatted("sink")), libraries, List.of()))
+        .extracting(Artifact::getArtifactId)
+        .containsExactlyInAnyOrder("sink", "connect-runtime", "library");
+  }
+
+  @Test
   void wrongOrMissingChecksum_isRefused() {
     files.put(LIBRARY, "other classes");
     assertThatThrownBy(this::install).hasMessageContaining("Checksum validation failed");
@@ -151,7 +166,8 @@ class DownloadsTest {
     addSettings("<profiles>" + profile("vendor", policy) + "</profiles>");
     Downloads downloads = new Downloads(temporary.resolve("settings.xml"), line -> {});
 
-    assertThatThrownBy(() -> downloads.get(new DefaultArtifact("a:b:1-SNAPSHOT"), List.of()))
+    assertThatThrownBy(
+            () -> downloads.get(new DefaultArtifact("a:b:1-SNAPSHOT"), List.of(), List.of()))
         .isInstanceOf(ConnectFailure.class);
     assertThat(requested.stream().anyMatch(path -> path.startsWith("/vendor/"))).isEqualTo(isAsked);
   }
