@@ -2,6 +2,7 @@ package io.millrace.protocol.acl;
 
 import io.millrace.api.Internal;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class UnmatchedAcls {
-  /** Commands and the console put User: before any name, also before one that has a type. */
-  private static final String GROUP_AS_USER = "Group:";
-
   private UnmatchedAcls() {}
 
   /** Why the ACL matches no client; null if it can match one. */
@@ -22,7 +20,12 @@ public final class UnmatchedAcls {
     if (!principal.type().equals(Principal.USER_TYPE)) {
       return "every client has a principal of the type User";
     }
-    if (principal.name().startsWith(GROUP_AS_USER)) {
+    // Commands and the console put User: before any name, also before one that has a type.
+    String name = principal.name().toLowerCase(Locale.ROOT);
+    if (name.startsWith("user:")) {
+      return "the prefix must be exactly User:, and only a user with this very name would match";
+    }
+    if (name.startsWith("group:")) {
       return "users have no groups, and only a user with this very name would match";
     }
     return Hosts.isValid(acl.host()) ? null : "the host is not an IP address";
