@@ -119,10 +119,24 @@ final class ReplicaRepairs {
       Damaged damaged, PartitionImage state, boolean mayLoseRecords, String damage) {
     return switch (RepairRule.repair(state, context.nodeId(), mayLoseRecords)) {
       case WAIT -> null;
-      case REBUILD ->
-          damaged.led().isLedForLong(state) ? logs.rebuild(damaged.id(), configOf(damaged)) : null;
+      case REBUILD -> damaged.led().isLedForLong(state) ? rebuild(damaged, state) : null;
       case RESUME -> mayLoseRecords ? resumeOrRebuild(damaged, state) : resume(damaged, damage);
     };
+  }
+
+  /**
+   * A rebuild ends by deleting the former segments. After an unclean election, those segments can
+   * have acknowledged records that the leader lacks, so the whole log is set aside instead.
+   */
+  private PartitionLog rebuild(Damaged damaged, PartitionImage state) {
+    TopicPartitionId id = damaged.id();
+    if (state.loss().uncleanEpoch() > 0) {
+      logs.setAside(id);
+      if (!logs.damagedLogs().containsKey(id)) { // A missing log has nothing to set aside.
+        return logs.getOrCreate(id, configOf(damaged));
+      }
+    }
+    return logs.rebuild(id, configOf(damaged));
   }
 
   private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {

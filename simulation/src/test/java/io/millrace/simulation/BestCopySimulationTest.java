@@ -59,9 +59,10 @@ class BestCopySimulationTest {
         });
   }
 
-  @Test
-  void recordsThatAnUncleanElectionGaveUp_canBeUndeleted_evenIfTheHighWatermarkWasNotStored()
-      throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsThatAnUncleanElectionGaveUp_canBeUndeleted_evenIfTheHighWatermarkWasNotStored(
+      boolean isDamaged) throws IOException {
     play(
         incident -> {
           incident.create(1, 2, 1);
@@ -71,6 +72,9 @@ class BestCopySimulationTest {
               incident.life.model.ends()); // the model then looks for the records
           incident.write(8);
           incident.crash(2);
+          if (isDamaged) {
+            incident.removeTopicId(2);
+          }
           incident.start(1);
           incident.pass(3);
           incident.electUncleanly();

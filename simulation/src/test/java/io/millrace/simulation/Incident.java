@@ -10,6 +10,7 @@ import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.ElectLeaders;
 import io.millrace.replication.ReplicatedPartition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -132,6 +133,17 @@ final class Incident {
     await(
         "the brokers serve",
         () -> IntStream.of(brokers).allMatch(id -> life.machine(id).isServing()));
+  }
+
+  /** Damages the log of a stopped broker so that it cannot be opened, but has all its records. */
+  void removeTopicId(int broker) {
+    try {
+      for (var disk : life.machine(broker).node.disks()) {
+        disk.delete(TOPIC + "-0/partition.metadata");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Machine.Copy snapshot(int broker) {

@@ -131,8 +131,11 @@ final class RecordModel {
 
     /** An id cannot be repaired once another topic has taken the directory of the log. */
     boolean mayBeBeyondRepair() {
-      return wasDeleted
-          && electable.stream().allMatch(id -> harmed.contains(id) || withoutId.contains(id));
+      return wasDeleted && hasNoUsableCopy();
+    }
+
+    boolean hasNoUsableCopy() {
+      return electable.stream().allMatch(id -> harmed.contains(id) || withoutId.contains(id));
     }
   }
 
@@ -238,6 +241,16 @@ final class RecordModel {
           }
         });
     reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
+    Partition partition = partition(place);
+    if (!partition.withoutId.isEmpty() && partition.hasNoUsableCopy()) {
+      // A log without its id cannot be elected, but its records must turn up in a set-aside log.
+      excuse(
+          Excuse.UNCLEAN_ELECTION,
+          place,
+          entry -> !best.items.containsValue(entry.item),
+          false,
+          true);
+    }
   }
 
   private void reuseLostOffsets(Excuse excuse, Place place) {
