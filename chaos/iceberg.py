@@ -27,7 +27,7 @@ NODES = (1, 2, 3)
 STEPS = {
     "announced": "Handled event of type: DATA_WRITTEN",
     "written": "Sending event of type: DATA_WRITTEN",
-    "committed": "Committed to table",
+    "committed": "Successfully committed to table",
 }
 FAULTS = [f"{victim}-{step}" for victim in ("worker", "broker") for step in STEPS]
 SCHEMA = """{"type": "record", "name": "Sale", "fields": [
@@ -201,9 +201,12 @@ class Trial:
         name = self.control_leader() if victim == "broker" else victim
         self.await_line(STEPS[step])
         self.kill(name)
-        last = re.findall(r"\w+ event of type: \w+|Committed to table", Path("worker.log").read_text())[-1]
+        last = re.findall(r"\w+ event of type: \w+|Successfully committed to table", Path("worker.log").read_text())[-1]
         print(f"{fault}: killed {name} after '{last}'", flush=True)
+        log = Path(f"{name}.log")
+        starts = log.read_text().count("Ready for ")
         self.start(name)
+        wait_until(f"{name} is ready", lambda: log.read_text().count("Ready for ") > starts)
 
     def rows(self) -> Any:
         catalog = SqlCatalog("iceberg", uri=f"sqlite:///{self.catalog}", **self.s3)
