@@ -41,9 +41,23 @@ final class AppliedIndexFile implements AutoCloseable {
   }
 
   static AppliedIndexFile open(Path file) throws IOException {
-    return new AppliedIndexFile(
+    FileChannel channel =
         FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    try {
+      allocate(channel);
+      return new AppliedIndexFile(channel);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /** Gives an empty file the space of both slots, so that a full disk can still take an index. */
+  private static void allocate(FileChannel channel) throws IOException {
+    if (channel.size() == 0) {
+      channel.write(ByteBuffer.allocate(SLOT_DISTANCE + SLOT_LENGTH), 0);
+    }
   }
 
   /** The highest index stored, or {@link #NONE}. */
@@ -63,6 +77,7 @@ final class AppliedIndexFile implements AutoCloseable {
   /** Removes the index, because the log was moved away. */
   void reset() throws IOException {
     channel.truncate(0);
+    allocate(channel);
     channel.force(true);
     stored = NONE;
     nextSlot = 0;
