@@ -145,7 +145,7 @@ public enum Check {
       Severity.CRITICAL,
       "partitions without a complete copy",
       "These partitions of {topic} get no leader, because new records would reuse the offsets of lost ones.",
-      "Start any broker that may still have their logs. Otherwise accept the loss, or delete the topic if it is no longer needed.",
+      "Start any broker that may still have their logs, and repair the files that the brokers report as damaged. Otherwise accept the loss, or delete the topic if it is no longer needed.",
       "millrace leaders elect --unclean {topic}"),
   LAST_COPY_UNREADABLE(
       Severity.CRITICAL,

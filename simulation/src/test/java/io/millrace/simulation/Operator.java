@@ -171,9 +171,12 @@ final class Operator {
     for (TopicImage topic : life.topics()) {
       for (PartitionImage state : topic.partitions()) {
         if (where.test(state)) {
+          Place place = new Place(topic.id(), state.partition());
+          if (model.needsItsIdsRepaired(place) && repairFiles()) {
+            return; // The finding advises this repair first.
+          }
           cluster.reach("loss accepted");
           cluster.note("unclean election for " + topic.name() + " " + state);
-          Place place = new Place(topic.id(), state.partition());
           if (state.lost()) {
             model.checkMayBeLost(place);
           }

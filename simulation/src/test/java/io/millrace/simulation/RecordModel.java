@@ -241,16 +241,12 @@ final class RecordModel {
           }
         });
     reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
+  }
+
+  /** Whether the only logs with all records have lost their topic ids. */
+  boolean needsItsIdsRepaired(Place place) {
     Partition partition = partition(place);
-    if (!partition.withoutId.isEmpty() && partition.hasNoUsableCopy()) {
-      // A log without its id cannot be elected, but its records must turn up in a set-aside log.
-      excuse(
-          Excuse.UNCLEAN_ELECTION,
-          place,
-          entry -> !best.items.containsValue(entry.item),
-          false,
-          true);
-    }
+    return !partition.hasLostEveryCopy() && partition.hasNoUsableCopy();
   }
 
   private void reuseLostOffsets(Excuse excuse, Place place) {
