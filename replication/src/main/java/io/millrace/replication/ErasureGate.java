@@ -82,7 +82,7 @@ public final class ErasureGate {
   static CompletableFuture<Void> permitTruncation(
       PartitionLog log, long offset, PartitionImage state, BooleanSupplier isWanted) {
     long from = Math.max(offset, log.logStartOffset());
-    // An epoch that the metadata lack can come from the time before a restore of the quorum.
+    // After a restore of the quorum, acknowledged records can have a newer epoch than the metadata.
     boolean isFromOtherHistory =
         predatesUncleanElection(log, state) || log.latestEpoch() > state.leaderEpoch();
     long acknowledgedEnd = isFromOtherHistory ? log.logEndOffset() : log.highWatermark();

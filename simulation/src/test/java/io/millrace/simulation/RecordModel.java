@@ -267,7 +267,8 @@ final class RecordModel {
         Place place = new Place(topic.id(), state.partition());
         boolean isNew = !partitions.containsKey(place);
         Partition partition = partition(place);
-        // The brokers of the other history never create this log, which a recovery cannot know.
+        // A broker that is down creates no log for a new partition. A recovery cannot tell
+        // that missing log from a lost one.
         partition.isRecovering |= isNew && twoHistories;
         PartitionImage last = previous.topics().partition(topic.id(), state.partition());
         partition.wasLostInService =

@@ -499,7 +499,7 @@ final class LogTrimmer {
   }
 
   /**
-   * Treats oldest segments whose files were removed as a start would. Otherwise their descriptors
+   * Notices that the files of the oldest segments were removed by hand. Otherwise their descriptors
    * would hold the space unnoticed until the retention ends. Two searches must agree, because the
    * operator may be replacing a file.
    */
