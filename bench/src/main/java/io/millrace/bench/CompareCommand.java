@@ -41,7 +41,7 @@ final class CompareCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SCENARIO",
       completionCandidates = Scenario.Names.class,
-      description = "Default: all. Any of ${COMPLETION-CANDIDATES}.")
+      description = "Default: all but limited-*, which need root. Any of ${COMPLETION-CANDIDATES}.")
   List<String> names = new ArrayList<>();
 
   @Option(
@@ -89,7 +89,9 @@ final class CompareCommand implements Callable<Integer> {
     }
     List<Scenario> chosen =
         Scenario.ALL.stream()
-            .filter(scenario -> names.isEmpty() || names.contains(scenario.name()))
+            .filter(
+                scenario ->
+                    names.isEmpty() ? !scenario.hasLimitedDisks() : names.contains(scenario.name()))
             .toList();
     var millrace = Bench.millrace(settings);
     System.out.print(series.compare(millrace, baseline(), withDelays(chosen)).table());

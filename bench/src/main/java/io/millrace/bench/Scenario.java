@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.cluster.Needs;
 import io.millrace.bench.workload.BusiestThreads;
 import io.millrace.bench.workload.CleanRestart;
 import io.millrace.bench.workload.ColdRead;
@@ -18,6 +19,7 @@ import io.millrace.bench.workload.IdleCpu;
 import io.millrace.bench.workload.IdlePartitions;
 import io.millrace.bench.workload.Latency;
 import io.millrace.bench.workload.Move;
+import io.millrace.bench.workload.OnLimitedDisk;
 import io.millrace.bench.workload.Produce;
 import io.millrace.bench.workload.Receive;
 import io.millrace.bench.workload.SickNode;
@@ -63,7 +65,7 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           new Scenario("produce-1k-rf3", 3, new Produce(1024)),
           new Scenario("consume-1k-rf3", 3, new Consume(1024)),
           new Scenario("latency-rf3", 3, new Latency()),
-          new Scenario("cold-read", 3, new ColdRead()),
+          new Scenario("cold-read", 3, ColdRead.LIGHT),
           new Scenario("connections", 3, new Connections(1000)),
           new Scenario("compaction", 3, new Compaction()),
           new Scenario("bulk-tls", 3, Flow.BULK.with(Trait.TLS)),
@@ -81,10 +83,23 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           new Scenario("stutter", 3, SickNode.STUTTER),
           new Scenario("stop-leader", 3, Failover.STOP),
           new Scenario("kill-leader", 3, Failover.KILL),
-          new Scenario("stop-leader-3000", 3, new IdlePartitions(3000, Failover.STOP)));
+          new Scenario("stop-leader-3000", 3, new IdlePartitions(3000, Failover.STOP)),
+          limited("keyed", Flow.KEYED),
+          limited("keyed-8", Flow.KEYED.with(Trait.EIGHT_PRODUCERS)),
+          limited("keyed-no-flush", Flow.KEYED.with(Trait.NO_FLUSH)),
+          limited("bulk", Flow.BULK),
+          limited("replay", ColdRead.BUSY));
 
   public Scenario(String name, int nodes, Workload workload) {
     this(name, nodes, workload, null);
+  }
+
+  private static Scenario limited(String name, Workload workload) {
+    return new Scenario("limited-" + name, 1, new OnLimitedDisk(workload));
+  }
+
+  boolean hasLimitedDisks() {
+    return workload.needs().contains(Needs.LIMITED_DISK);
   }
 
   Scenario withDelay(int millis) {

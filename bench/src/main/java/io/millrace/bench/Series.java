@@ -128,7 +128,10 @@ public final class Series {
     List<List<Scenario>> groups = new ArrayList<>();
     Scenario last = null;
     for (Scenario scenario : scenarios) {
-      if (last == null || last.nodes() != scenario.nodes() || last.workload().leavesPartitions()) {
+      if (last == null
+          || last.nodes() != scenario.nodes()
+          || last.hasLimitedDisks() != scenario.hasLimitedDisks()
+          || last.workload().leavesPartitions()) {
         groups.add(new ArrayList<>());
       }
       groups.get(groups.size() - 1).add(scenario);

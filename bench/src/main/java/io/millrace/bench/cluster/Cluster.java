@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +36,7 @@ public final class Cluster implements AutoCloseable {
   private final List<Integer> controllerPorts = new ArrayList<>();
   private final List<Integer> tlsPorts = new ArrayList<>();
   private final Set<Needs> needs;
+  private final List<LimitedDisk> limitedDisks = new CopyOnWriteArrayList<>();
   private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
   private final Thread exitHook = new Thread(this::destroy);
   private final Clients clients;
@@ -73,7 +75,25 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Path logDirectory(int id) {
-    return directory.resolve("node-" + id);
+    return disk(id).resolve("node-" + id);
+  }
+
+  /** The directory that holds a node's log directory. */
+  Path disk(int id) {
+    return needs.contains(Needs.LIMITED_DISK) ? directory.resolve("disk-" + id) : directory;
+  }
+
+  /** The counters of the nodes' limited disks, or of the whole machine if the nodes have none. */
+  public DiskCounters diskCounters() throws IOException {
+    if (limitedDisks.isEmpty()) {
+      var machine = Machine.Counters.now();
+      return new DiskCounters(machine.bytesRead(), machine.bytesWritten());
+    }
+    var sum = new DiskCounters(0, 0);
+    for (LimitedDisk disk : limitedDisks) {
+      sum = sum.plus(disk.counters());
+    }
+    return sum;
   }
 
   /** The directory of the {@link Needs#OBJECT_STORE}. */
@@ -115,6 +135,9 @@ public final class Cluster implements AutoCloseable {
       certificate().create(ofEachNode(id -> "ip:" + Host.of(id).address()));
     }
     for (int id = 1; id <= size(); id++) {
+      if (needs.contains(Needs.LIMITED_DISK)) {
+        limitedDisks.add(LimitedDisk.mount(disk(id)));
+      }
       try (var writer = Files.newBufferedWriter(config(id))) {
         settings(id).store(writer, null);
       }
@@ -256,6 +279,7 @@ public final class Cluster implements AutoCloseable {
     }
     isDestroyed = true;
     processes.values().forEach(node -> node.destroyForcibly().onExit().join());
+    limitedDisks.forEach(LimitedDisk::close);
     delete(directory);
   }
 

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** The two clusters of a comparison, which share a disk. */
+/** The two clusters of a comparison. */
 public final class ClusterPair implements AutoCloseable {
   private static final long MAX_DATA_BYTES = 16_000_000_000L;
 
   private final Cluster first;
   private final Cluster second;
-  private final long leastFreeBytes;
+  private long leastFreeBytes;
 
   /** Starts nothing yet. */
   public ClusterPair(
@@ -20,7 +20,6 @@ public final class ClusterPair implements AutoCloseable {
       throws IOException {
     first = new Cluster(subject, nodes, scratch, needs);
     second = new Cluster(baseline, nodes, scratch, needs);
-    leastFreeBytes = Math.max(freeBytes() - MAX_DATA_BYTES, freeBytes() / 2);
   }
 
   public Cluster first() {
@@ -41,6 +40,7 @@ public final class ClusterPair implements AutoCloseable {
       cluster.format();
       cluster.start();
     }
+    leastFreeBytes = Math.max(freeBytes() - MAX_DATA_BYTES, freeBytes() / 2);
   }
 
   public boolean isRunning() {
@@ -86,7 +86,8 @@ public final class ClusterPair implements AutoCloseable {
   }
 
   private long freeBytes() {
-    return first.directory().toFile().getUsableSpace();
+    return Math.min(
+        first.disk(1).toFile().getUsableSpace(), second.disk(1).toFile().getUsableSpace());
   }
 
   @Override

@@ -7,6 +7,9 @@ public enum Needs {
   /** A second listener for clients, with TLS. Replication stays on the plain one. */
   TLS_LISTENER,
 
+  /** A disk for each node, with 125 MB/s and 3,000 operations a second. */
+  LIMITED_DISK,
+
   /** JVMs that see 32 processors, and start the threads of a large server. */
   MANY_PROCESSORS,
 

@@ -12,14 +12,23 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consumer reads a backlog that is not in the page cache, beside a producer of 1,000 records/s.
- * The backlog has about 300 MB for each second of the run's length, and at most 3 GB.
+ * A consumer reads a backlog that is not in the page cache, beside a steady producer. The backlog
+ * has about 300 MB for each second of the run's length, and at most 3 GB.
  */
-public final class ColdRead implements Workload {
+public enum ColdRead implements Workload {
+  LIGHT(1_000),
+  BUSY(30_000);
+
   private static final int RECORD_BYTES = 1024;
 
   /** Enough to displace the backlog from the newest records, which Millrace keeps in memory. */
   private static final long NEWER_RECORDS_PER_NODE = 80_000;
+
+  private final int recordsPerSecond;
+
+  ColdRead(int recordsPerSecond) {
+    this.recordsPerSecond = recordsPerSecond;
+  }
 
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
@@ -27,7 +36,7 @@ public final class ColdRead implements Workload {
     List<TopicPartition> backlog = writeOnce(cluster, "backlog", records);
     writeOnce(cluster, "newer", NEWER_RECORDS_PER_NODE * cluster.size());
     Machine.sync();
-    try (var load = new SteadyLoad(cluster, 1000);
+    try (var load = new SteadyLoad(cluster, recordsPerSecond);
         var reader = new Reader(cluster, Map.of("auto.offset.reset", "earliest"))) {
       reader.assign(backlog);
       evict(cluster, backlog);

@@ -8,6 +8,7 @@ import io.millrace.bench.report.Figure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * One producer and usually a reader. A run ends when every record is acknowledged, read and on
+ * Usually one producer and a reader. A run ends when every record is acknowledged, read and on
  * disk.
  */
 public record Flow(int partitions, int recordBytes, Map<String, String> producer, Set<Trait> traits)
@@ -38,6 +39,8 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
     /** Millrace too acknowledges before it flushes, as Kafka does by default. */
     NO_FLUSH,
 
+    /** Eight producers send at once, each from its own thread. */
+    EIGHT_PRODUCERS,
     /** The clients use TLS. */
     TLS,
 
@@ -88,19 +91,25 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
     Map<String, String> connection = has(Trait.TLS) ? cluster.tlsClientSettings() : Map.of();
     Map<String, String> settings = new HashMap<>(producer);
     settings.putAll(connection);
-    try (var sender = new Sender(cluster, settings);
-        var reader = new Reader(cluster, connection)) {
-      // Handshakes and the first write to a log are not part of the load.
-      for (int partition = 0; partition < partitions; partition++) {
-        sender.send(new ProducerRecord<>(topic, partition, null, payload.value(partition)));
+    List<Sender> senders = new ArrayList<>();
+    try (var reader = new Reader(cluster, connection)) {
+      while (senders.size() < (has(Trait.EIGHT_PRODUCERS) ? 8 : 1)) {
+        var sender = new Sender(cluster, settings);
+        senders.add(sender);
+        // Handshakes and the first write to a log are not part of the load.
+        for (int partition = 0; partition < partitions; partition++) {
+          sender.send(new ProducerRecord<>(topic, partition, null, payload.value(partition)));
+        }
+        sender.flush();
       }
-      sender.flush();
       if (has(Trait.READER)) {
         reader.assign(Clients.partitions(topic, partitions));
       }
       Machine.sync();
-      var run = new Run(this, topic, payload, sender, reader, new Meter(cluster));
+      var run = new Run(this, topic, payload, senders, reader, new Meter(cluster));
       return has(Trait.PACED) ? run.delays(length) : run.throughput(length);
+    } finally {
+      senders.forEach(Sender::close);
     }
   }
 
@@ -126,19 +135,23 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
   }
 
   private record Run(
-      Flow flow, String topic, Payload payload, Sender sender, Reader reader, Meter meter) {
+      Flow flow, String topic, Payload payload, List<Sender> senders, Reader reader, Meter meter) {
     List<Figure> throughput(Duration length) throws Exception {
       if (flow.has(Trait.READER)) {
         reader.start(value -> {});
       }
-      long sent = 0;
-      while (sent % 256 != 0 || meter.isWithin(length)) {
-        send(sent++);
-      }
-      long bytes = finish(sent);
+      long bytes = finish(Parallel.sum(senders.size(), i -> sendFor(length, senders.get(i))));
       List<Figure> figures = meter.ofWrittenBytes(bytes);
       figures.add(diskWrites(bytes));
       return figures;
+    }
+
+    private long sendFor(Duration length, Sender sender) throws IOException {
+      long sent = 0;
+      while (sent % 256 != 0 || meter.isWithin(length)) {
+        send(sender, sent++);
+      }
+      return sent;
     }
 
     List<Figure> delays(Duration length) throws Exception {
@@ -156,7 +169,7 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
         long due = began + index * 1_000_000_000 / RECORDS_PER_SECOND;
         SteadyLoad.parkUntil(due);
         ByteBuffer.wrap(payload.value(index)).putLong(due);
-        send(index);
+        send(senders.get(0), index);
       }
       long bytes = finish(records);
       List<Figure> figures =
@@ -174,14 +187,16 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
       return meter.diskWritesPerByte(bytes);
     }
 
-    private void send(long index) throws IOException {
+    private void send(Sender sender, long index) throws IOException {
       byte[] key = flow.has(Trait.KEYS) ? Payload.key(index) : null;
       sender.send(new ProducerRecord<>(topic, key, payload.value(index)));
     }
 
     /** Returns the bytes of all values. */
     private long finish(long records) throws Exception {
-      sender.flush();
+      for (Sender sender : senders) {
+        sender.flush();
+      }
       reader.finish(records);
       return records * flow.recordBytes();
     }

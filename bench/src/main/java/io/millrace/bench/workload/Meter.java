@@ -1,6 +1,7 @@
 package io.millrace.bench.workload;
 
 import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.DiskCounters;
 import io.millrace.bench.cluster.Machine;
 import io.millrace.bench.cluster.ThreadTimes;
 import io.millrace.bench.report.Figure;
@@ -15,12 +16,14 @@ final class Meter {
   private final double cpuBefore;
   private final ThreadTimes threadsBefore;
   private final Machine.Counters machineBefore;
+  private final DiskCounters disksBefore;
   private final long began;
 
   Meter(Cluster cluster) throws IOException {
     this.cluster = cluster;
     this.threadsBefore = ThreadTimes.of(cluster.processes());
     this.machineBefore = Machine.Counters.now();
+    this.disksBefore = cluster.diskCounters();
     this.cpuBefore = cluster.cpuSeconds();
     this.began = System.nanoTime();
   }
@@ -67,11 +70,11 @@ final class Meter {
   /** Flushes first, to count what a broker has left in the page cache. So take this figure last. */
   Figure diskWritesPerByte(long bytes) throws IOException, InterruptedException {
     Machine.sync();
-    return perByte(Machine.Counters.now().bytesWritten() - machineBefore.bytesWritten(), bytes);
+    return perByte(cluster.diskCounters().bytesWritten() - disksBefore.bytesWritten(), bytes);
   }
 
   Figure diskReadsPerByte(long bytes) throws IOException {
-    return perByte(Machine.Counters.now().bytesRead() - machineBefore.bytesRead(), bytes);
+    return perByte(cluster.diskCounters().bytesRead() - disksBefore.bytesRead(), bytes);
   }
 
   private static Figure perByte(long diskBytes, long payloadBytes) {

@@ -1,0 +1,40 @@
+package io.millrace.bench.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A disk that the script {@code bench/limited-disk} keeps mounted until it is closed. */
+record LimitedDisk(Process script, String device) {
+  private static final int SECTOR_BYTES = 512;
+
+  static LimitedDisk mount(Path directory) throws IOException {
+    Path program = Path.of(System.getProperty("millrace.home"), "bench", "limited-disk");
+    Process script =
+        new ProcessBuilder(program.toString(), directory.toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String device = script.inputReader().readLine();
+    if (device == null) {
+      throw new IOException("cannot mount a limited disk; the reason is printed above");
+    }
+    return new LimitedDisk(script, device);
+  }
+
+  DiskCounters counters() throws IOException {
+    // Reads, merged reads, sectors and milliseconds, and then the same fields for writes.
+    String[] stat = Files.readString(Path.of("/sys/block", device, "stat")).strip().split(" +", -1);
+    return new DiskCounters(
+        SECTOR_BYTES * Long.parseLong(stat[2]), SECTOR_BYTES * Long.parseLong(stat[6]));
+  }
+
+  void close() {
+    try {
+      script.getOutputStream().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    script.onExit().join();
+  }
+}
