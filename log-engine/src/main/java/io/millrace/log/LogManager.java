@@ -223,6 +223,12 @@ public interface LogManager {
     return DiskDelay.NONE;
   }
 
+  /** The directories whose disks have been saturated for a while, by their roots. Never waits. */
+  @Internal
+  default Map<String, DiskThroughput> saturatedDirectories() {
+    return Map.of();
+  }
+
   /** Roots of the directories in service. */
   List<String> onlineDirectories();
 

@@ -39,7 +39,7 @@ final class ConcurrentPassesTest {
     final LogConfig config;
     final JournalConfig journalConfig;
     LogManager manager;
-    List<PartitionLog> logs;
+    List<PartitionLog> logs = List.of();
 
     Directory(JournalConfig journalConfig, String... settings) {
       this.journalConfig = journalConfig;
@@ -53,8 +53,12 @@ final class ConcurrentPassesTest {
       manager =
           DirectoryLogManager.open(
               LogManagerConfig.DEFAULT.with(journalConfig), List.of(directory), clock);
+      openLogs(LOGS);
+    }
+
+    void openLogs(int count) {
       logs =
-          IntStream.range(0, LOGS)
+          IntStream.range(0, count)
               .mapToObj(
                   i -> manager.getOrCreate(new TopicPartitionId(new Uuid(1, 1), "t", i), config))
               .toList();
@@ -98,6 +102,41 @@ final class ConcurrentPassesTest {
     directory.append(0, LARGE);
     directory.runAllButFiles();
     return directory;
+  }
+
+  @Test
+  void saturatedDisk_changesItsStrategy_isReported_andSurvivesAPowerCut() {
+    Directory directory = new Directory(JournalConfig.DEFAULT);
+    directory.openLogs(12);
+    String value = "x".repeat(50_000);
+    int rounds = 66;
+    for (int round = 0; round < rounds; round++) {
+      for (int log = 0; log < directory.logs.size(); log++) {
+        directory.append(log, value);
+      }
+      ManualLoop.runAll(directory.append);
+      directory.clock.advanceMillis(500);
+      directory.runAll();
+      if (round == rounds / 2) {
+        assertThat(directory.manager.saturatedDirectories()).isEmpty();
+      }
+    }
+
+    assertThat(directory.manager.saturatedDirectories().values())
+        .singleElement()
+        .satisfies(
+            second -> {
+              assertThat(second.bytes()).isBetween(1_200_000L, 1_210_000L);
+              assertThat(second.journaledBytes()).isBetween(1L, second.bytes() / 3);
+            });
+    directory.clock.advanceMillis(20_000);
+    assertThat(directory.manager.saturatedDirectories()).isEmpty();
+    directory.disk.crash();
+    directory.reopen();
+    directory.openLogs(12);
+    for (int log = 0; log < directory.logs.size(); log++) {
+      assertThat(directory.values(log)).hasSize(rounds).containsOnly(value);
+    }
   }
 
   @Test

@@ -109,6 +109,12 @@ public enum Check {
       "They take the space that other topics need.",
       "Lower their retention, or slow their producers down with a quota.",
       "millrace configs alter --topic {topic} retention.bytes=BYTES"),
+  DISK_SATURATED(
+      Severity.NOTICE,
+      "disks that limit the rate of writes",
+      "Producers and replication wait for a disk of broker {node}.",
+      "Give the volume more bandwidth and operations a second, or add a disk or a broker. In the producers, set compression.type, and raise batch.size to 262144 and linger.ms to 20, because small batches cost a disk up to twice their size.",
+      ""),
   METADATA_SNAPSHOT(
       Severity.WARNING,
       "voters that cannot write snapshots",

@@ -6,6 +6,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskThroughput;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
@@ -37,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -839,6 +841,18 @@ public final class DirectoryLogManager implements LogManager {
       slowest = delay.nanos() > slowest.nanos() ? delay : slowest;
     }
     return slowest;
+  }
+
+  @Override
+  public Map<String, DiskThroughput> saturatedDirectories() {
+    Map<String, DiskThroughput> saturated = new TreeMap<>();
+    for (Served served : directories) {
+      DiskThroughput throughput = served.runtime().lastingSaturation();
+      if (throughput != null) {
+        saturated.put(served.runtime().root(), throughput);
+      }
+    }
+    return saturated;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
 import io.millrace.log.DiskSpace;
+import io.millrace.log.DiskThroughput;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
@@ -177,6 +178,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   DiskDelay sampleDelay() {
     return isOnline() ? flush.sampleDelay() : DiskDelay.NONE;
+  }
+
+  @Nullable DiskThroughput lastingSaturation() {
+    return flush.lastingSaturation();
   }
 
   /** Spreads the work of opening the logs over the flush loops, which are idle at that time. */

@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskThroughput;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,9 @@ final class DiskTimer {
    */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** On a saturated disk, a flush can queue this long behind the writes of other logs. */
+  private static final long QUEUE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final long NOT_WAITING = Long.MIN_VALUE;
 
   private final Clock clock;
@@ -30,6 +34,7 @@ final class DiskTimer {
   private final List<Flushes> timed = new CopyOnWriteArrayList<>();
   private final AtomicLong longest = new AtomicLong(DiskDelay.IDLE);
   private volatile boolean loopAnswered = true;
+  private volatile long queueNanos;
   private long loopAskedNanos;
 
   /** Times flushes that run one after the other. Only one thread updates it at a time. */
@@ -39,7 +44,7 @@ final class DiskTimer {
 
     /** Starts timing the first flush. Each flush may take as long as these bytes need. */
     void begin(long bytes) {
-      allowanceNanos = bytes * NANOS_PER_BYTE;
+      allowanceNanos = queueNanos + bytes * NANOS_PER_BYTE;
       dueNanos.setRelease(clock.monotonicNanos() + allowanceNanos);
     }
 
@@ -70,6 +75,12 @@ final class DiskTimer {
     Flushes flushes = new Flushes();
     timed.add(flushes);
     return flushes;
+  }
+
+  /** Gives later flushes more time if the disk is saturated at a rate that shows no fault. */
+  void adaptTo(DiskThroughput second) {
+    boolean isSound = second.bytes() * NANOS_PER_BYTE >= TimeUnit.SECONDS.toNanos(1);
+    queueNanos = second.isSaturated() && isSound ? QUEUE_NANOS : 0;
   }
 
   DiskDelay sample(String directory) {

@@ -54,14 +54,23 @@ final class FileFlushQueue {
     return idle.size() == workers;
   }
 
+  boolean hasIdleLoop() {
+    return !idle.isEmpty();
+  }
+
   long flushingBytes() {
     return flushingBytes;
   }
 
-  /** Gives each idle loop its share of the waiting logs, those that have waited longest first. */
-  List<Assignment> assign() {
+  /**
+   * Gives each idle loop its share of the waiting logs, those that have waited longest first.
+   *
+   * @param oneEach whether a pass has only one log. A pass acknowledges only the records that were
+   *     there when it began, so the logs that wait here gather more records for their flush
+   */
+  List<Assignment> assign(boolean oneEach) {
     List<Assignment> assigned = new ArrayList<>();
-    int share = (waiting.size() + workers - 1) / workers;
+    int share = oneEach ? 1 : (waiting.size() + workers - 1) / workers;
     while (!waiting.isEmpty() && !idle.isEmpty()) {
       List<SegmentedLog> logs = new ArrayList<>(share);
       List<String> directories = new ArrayList<>(share);

@@ -6,6 +6,7 @@ import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskThroughput;
 import io.millrace.log.JournalConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.journal.Journal;
@@ -21,21 +22,27 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Group flush of a directory. What is written during a pass accumulates for the next, so the slower
  * the disk, the more each flush covers.
  *
- * <p>Small appends go to the {@link Journal}, which needs one flush for all of them. The files of
- * the other logs are flushed in parallel passes, so small appends do not wait for a large write to
- * another log. A log is in at most one pass. If the disk is fast and has no other pass, the append
- * loop flushes the journal itself, which saves two wake-ups.
+ * <p>Small appends go to the {@link Journal}, which needs one flush for all of them, as far as the
+ * {@link FlushStrategy} allows. The files of the other logs are flushed in parallel passes, so
+ * small appends do not wait for a large write to another log. A log is in at most one pass. If the
+ * disk is fast and has no other pass, the append loop flushes the journal itself, which saves two
+ * wake-ups.
  *
  * <p>Once the append loop knows of a failed flush, no pass begins or completes: the kernel may have
  * dropped the pages and report success the next time.
  */
 @ConfinedTo("the append loop, except for the passes themselves")
 final class FlushStage {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FlushStage.class);
 
   private static final long RETRY_NANOS = 1_000_000;
   private static final int FLUSHES_IN_AVERAGE = 16;
@@ -45,8 +52,8 @@ final class FlushStage {
   /** Further logs wait for the next pass, because they might not fit into the journal's frame. */
   private static final int MAX_JOURNAL_PASS_BYTES = 768 << 10;
 
-  /** Up to this size, a second copy is cheaper than a flush even for a busy disk. */
-  private static final int SMALL_WRITE_BYTES = 64 << 10;
+  /** Passes grow this large only if records arrive about as fast as the disk takes them. */
+  private static final int BACKLOG_BYTES = 512 << 10;
 
   private record Part(SegmentedLog log, FlushUnit unit) {}
 
@@ -59,6 +66,7 @@ final class FlushStage {
   private final long inlineFlushNanos;
   private final Clock clock;
   private final DiskTimer timer;
+  private final FlushMeter meter;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -73,6 +81,8 @@ final class FlushStage {
   /** How many passes in a row have only waited for the lock of the journal. */
   private int lockedOutPasses;
 
+  private FlushTuning tuning = FlushTuning.INITIAL;
+  private long bytesInJournalPass;
   private int logsInLastJournalPass;
   private long journalPassEndNanos;
   private volatile boolean stopped;
@@ -92,6 +102,7 @@ final class FlushStage {
     this.inlineFlushNanos = config.inlineFlushNanos();
     this.clock = clock;
     this.timer = new DiskTimer(clock, appendLoop);
+    this.meter = new FlushMeter(clock, this::tune);
     this.failure = failure;
     // The first loop does slow work in the background, and the second one flushes the journal.
     List<EventLoop> loops = directory.flushLoops();
@@ -159,6 +170,7 @@ final class FlushStage {
         files.add(log);
       } else if (log.tryJournal()) {
         journaled.add(new Part(log, log.takeUnit()));
+        meter.journaled(size);
         bytes += size + log.directory().length();
       } else if (lockedOutPasses < MAX_LOCKED_OUT_PASSES && journal.isLocked()) {
         journalLocked = true; // waiting for it takes less time than flushing all the other logs
@@ -169,6 +181,7 @@ final class FlushStage {
       logs.remove();
     }
     lockedOutPasses = journalLocked && journaled.isEmpty() ? lockedOutPasses + 1 : 0;
+    bytesInJournalPass = bytes;
     beginFilePasses();
     if (!journaled.isEmpty() || journalLocked) {
       flushJournal(journaled, diskIsFast && files.isIdle() && !journalLocked);
@@ -185,6 +198,8 @@ final class FlushStage {
     Runnable then =
         () -> {
           journalBusy = false;
+          bytesInJournalPass = 0;
+          measureBacklog();
           logsInLastJournalPass = parts.size();
           journalPassEndNanos = clock.monotonicNanos();
         };
@@ -204,20 +219,38 @@ final class FlushStage {
     }
   }
 
-  /**
-   * The journal answers sooner, but writes the bytes twice, which only a quiet disk has time for.
-   */
   private boolean isWorthJournaling(long size, long bytesInPass) {
-    return size <= SMALL_WRITE_BYTES || (files.isIdle() && bytesInPass <= Journal.MAX_ENTRY_BYTES);
+    boolean isQuiet = files.isIdle() && bytesInPass <= Journal.MAX_ENTRY_BYTES;
+    return tuning.strategy().journals(size, isQuiet, meter.journaledShare());
   }
 
   private void beginFilePasses() {
     if (!stopped) {
-      files.assign().forEach(this::flushFiles);
+      files.assign(tuning.isBusy()).forEach(this::flushFiles);
+      measureBacklog();
+    }
+  }
+
+  private void measureBacklog() {
+    meter.setBacklog(
+        bytesInJournalPass + files.flushingBytes() >= BACKLOG_BYTES || !files.hasIdleLoop());
+  }
+
+  private void tune(DiskThroughput second) {
+    timer.adaptTo(second);
+    FlushTuning before = tuning;
+    tuning = before.after(second);
+    if (tuning.chosen() != before.chosen()) {
+      LOG.info(
+          "changing the way of flushing on a saturated disk path={} strategy={} earlierBytesPerSecond={}",
+          storage.describe(),
+          tuning.chosen(),
+          Math.round(before.rate()));
     }
   }
 
   private void flushFiles(FileFlushQueue.Assignment pass) {
+    meter.flushed(pass.bytes(), pass.logs().size());
     List<Part> parts = new ArrayList<>();
     List<DiskWork> flushes = new ArrayList<>();
     boolean hasNewLog = false;
@@ -259,6 +292,11 @@ final class FlushStage {
   /** Samples the disk's delay. Any thread, but only one at a time. */
   DiskDelay sampleDelay() {
     return timer.sample(storage.describe());
+  }
+
+  /** See {@link FlushMeter#lastingSaturation}. Any thread. */
+  @Nullable DiskThroughput lastingSaturation() {
+    return meter.lastingSaturation();
   }
 
   /** Prevents further passes. */

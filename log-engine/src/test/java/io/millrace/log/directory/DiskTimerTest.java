@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskThroughput;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiskTimerTest {
   private final ManualClock clock = new ManualClock(0);
@@ -43,6 +46,17 @@ class DiskTimerTest {
 
     assertThat(timer.sample("d").nanos()).isZero();
     assertThat(timer.sample("d").nanos()).isEqualTo(DiskDelay.IDLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, true, 1", "60, false, 3", "2, true, 3"})
+  void onlyASaturatedDiskWithASoundRate_getsMoreTime(
+      long megabytes, boolean isSaturated, long lateSeconds) {
+    timer.adaptTo(new DiskThroughput(megabytes << 20, 0, 0, isSaturated));
+    flushes.begin(0);
+    clock.advanceMillis(3_000);
+
+    assertThat(timer.sample("d").pendingNanos()).isEqualTo(lateSeconds * 1_000_000_000);
   }
 
   @Test

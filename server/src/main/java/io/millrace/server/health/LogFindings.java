@@ -7,6 +7,7 @@ import io.millrace.health.Finding;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskThroughput;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
@@ -57,6 +58,20 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
         trends.apply(one).judge(nodeId, one, out);
       }
     }
+    logs.saturatedDirectories()
+        .forEach((path, second) -> out.accept(saturated(nodeId, path, second)));
+  }
+
+  static Finding saturated(int nodeId, String path, DiskThroughput second) {
+    return Check.DISK_SATURATED.found(
+        Subject.ofNode(nodeId),
+        "%s on broker %s is saturated at %s of records a second: %s are written twice through the journal, and the rest needs %s flushes"
+            .formatted(
+                path,
+                nodeId,
+                Phrases.bytes(second.bytes()),
+                Phrases.bytes(second.journaledBytes()),
+                second.fileFlushes()));
   }
 
   public void replicas(Consumer<Finding> out) {

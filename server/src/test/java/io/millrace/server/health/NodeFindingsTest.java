@@ -13,6 +13,7 @@ import io.millrace.health.Finding;
 import io.millrace.health.NodeRules;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
+import io.millrace.log.DiskThroughput;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
@@ -155,6 +156,13 @@ class NodeFindingsTest {
     clock.skip(Duration.ofSeconds(1));
     assertThat(reopened).isCompleted();
     assertThat(checks()).isEmpty();
+  }
+
+  @Test
+  void saturatedDisk_isNamedWithItsRate() {
+    Finding found = LogFindings.saturated(2, "/data", new DiskThroughput(10, 30, 900, true));
+
+    assertThat(found.cause()).contains("/data on broker 2", Phrases.bytes(40), "900 flushes");
   }
 
   @Test

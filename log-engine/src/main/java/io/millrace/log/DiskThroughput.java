@@ -1,0 +1,23 @@
+package io.millrace.log;
+
+import io.millrace.api.Internal;
+
+/**
+ * What a log directory has made durable in a second.
+ *
+ * @param journaledBytes the bytes of records that went through the journal, and are written twice
+ * @param flushedBytes the bytes of records that were flushed in their own files
+ * @param fileFlushes how many flushes those files needed
+ * @param isSaturated whether records were queueing for the disk nearly all the time
+ */
+@Internal
+public record DiskThroughput(
+    long journaledBytes, long flushedBytes, long fileFlushes, boolean isSaturated) {
+  public long bytes() {
+    return journaledBytes + flushedBytes;
+  }
+
+  public boolean isMostlyJournaled() {
+    return journaledBytes > flushedBytes;
+  }
+}

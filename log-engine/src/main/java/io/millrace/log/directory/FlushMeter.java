@@ -1,0 +1,105 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.DiskThroughput;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the throughput of a directory in samples of about a second. Flushes end the samples, so
+ * an idle directory needs no timer.
+ */
+@ConfinedTo("the append loop, except for lastingSaturation")
+final class FlushMeter {
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final double SATURATED_SHARE = 0.8;
+
+  /** Below this rate, a queue comes from a stall or from new logs, and not from the records. */
+  private static final long MIN_SATURATED_BYTES = 1 << 20;
+
+  private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long OUTDATED_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private record Saturation(DiskThroughput throughput, long atNanos) {}
+
+  private final Clock clock;
+  private final Consumer<DiskThroughput> listener;
+  private long beganNanos;
+  private long updatedNanos;
+  private boolean hasBacklog;
+  private long backlogNanos;
+  private long journaledBytes;
+  private long flushedBytes;
+  private long fileFlushes;
+
+  /** The saturated time minus the other time, kept between 0 and {@link #LASTING_NANOS}. */
+  private long saturatedNanos;
+
+  private volatile @Nullable Saturation lasting;
+
+  FlushMeter(Clock clock, Consumer<DiskThroughput> listener) {
+    this.clock = clock;
+    this.listener = listener;
+    this.beganNanos = clock.monotonicNanos();
+  }
+
+  void journaled(long bytes) {
+    journaledBytes += bytes;
+  }
+
+  void flushed(long bytes, int files) {
+    flushedBytes += bytes;
+    fileFlushes += files;
+  }
+
+  /** The journal's share of the bytes in the current sample. */
+  double journaledShare() {
+    return (double) journaledBytes / Math.max(1, journaledBytes + flushedBytes);
+  }
+
+  /** Notes whether records queue for the disk from now on. */
+  void setBacklog(boolean exists) {
+    long now = clock.monotonicNanos();
+    backlogNanos += hasBacklog ? now - updatedNanos : 0;
+    updatedNanos = now;
+    hasBacklog = exists;
+    if (now - beganNanos >= SECOND_NANOS) {
+      endSample(now);
+    }
+  }
+
+  /** A recent sample if the disk has been saturated for a while, and otherwise null. */
+  @Nullable DiskThroughput lastingSaturation() {
+    Saturation last = lasting;
+    return last == null || clock.monotonicNanos() - last.atNanos > OUTDATED_NANOS
+        ? null
+        : last.throughput;
+  }
+
+  private void endSample(long now) {
+    long nanos = now - beganNanos;
+    double seconds = (double) nanos / SECOND_NANOS;
+    boolean isSaturated =
+        backlogNanos >= SATURATED_SHARE * nanos
+            && journaledBytes + flushedBytes >= MIN_SATURATED_BYTES * seconds;
+    var sample =
+        new DiskThroughput(
+            Math.round(journaledBytes / seconds),
+            Math.round(flushedBytes / seconds),
+            Math.round(fileFlushes / seconds),
+            isSaturated);
+    saturatedNanos = Math.max(0, saturatedNanos + (isSaturated ? nanos : -nanos));
+    if (saturatedNanos >= LASTING_NANOS) {
+      saturatedNanos = LASTING_NANOS;
+      lasting = new Saturation(sample, now);
+    }
+    beganNanos = now;
+    backlogNanos = 0;
+    journaledBytes = 0;
+    flushedBytes = 0;
+    fileFlushes = 0;
+    listener.accept(sample);
+  }
+}
