@@ -858,6 +858,21 @@ final class LogDamageTest {
   }
 
   @Test
+void damagedBaseOffsetOfTheLastBatch_isFoundWhenTheLogIsResumed() throws IOException {
+LogFixture fixture = eight();
+fixture.append("alone in its segment");
+stop(fixture);
+fixture.disk.delete(segment(0));
+fixture.reopen();
+fixture.log.takeOutOfService("damaged");
+fixture.disk.corrupt(segment(8), 6);
+
+PartitionLog resumed = Objects.requireNonNull(fixture.manager.resume(LogFixture.ID, fixture.config));
+
+assertThat(resumed.damage()).contains("has no offset 8");
+}
+
+  @Test
   void rebuildingCutShortByACrash_leavesALogThatIsDamagedOrAPrefix() throws IOException {
     for (int changes = 0; ; changes++) {
       LogFixture fixture = eight();

@@ -393,8 +393,11 @@ final class LogCatalog {
     try {
       LogRecovery.RecoveredLog recovered = recover(old.lastCheckpointEntry(), logConfig);
       LogState state = stateOf(id, logConfig, recovered);
-      state.keepDamage(old.knownDamage());
-      SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+      if (old.knownDamage() != null) {
+state.keepDamage(old.knownDamage());
+}
+SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+log.configure(logConfig);
       logs.put(id.directoryName(), log);
       letGo(old);
       return log;

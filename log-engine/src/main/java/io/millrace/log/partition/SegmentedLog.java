@@ -740,7 +740,8 @@ public final class SegmentedLog implements PartitionLog {
     }
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
-    if (gap >= 0 && !config.compaction().enabled()) {
+    LogDamage known = state.damage; // A rebuild must begin at the earliest damage.
+if (gap >= 0 && !config.compaction().enabled() && (known == null || gap < known.offset())) {
       repair.damageFound(
           new LogDamage(gap, state.path() + " has no offset " + gap + " before its last batch"));
     }
