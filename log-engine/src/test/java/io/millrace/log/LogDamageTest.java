@@ -873,6 +873,20 @@ assertThat(resumed.damage()).contains("has no offset 8");
 }
 
   @Test
+void logWithoutItsTopicIdAndItsEnd_keepsTheSegmentsBeforeTheDamage() throws IOException {
+LogFixture fixture = eight();
+stop(fixture);
+fixture.disk.cut(segment(6), 1);
+fixture.disk.delete("orders-3/partition.metadata");
+fixture.reopenDirectory();
+
+assertThat(fixture.manager.restoreTopicId(LogFixture.ID, fixture.config)).isNull();
+rebuild(fixture);
+
+assertThat(fixture.valuesFrom(0)).hasSize(6);
+}
+
+  @Test
   void rebuildingCutShortByACrash_leavesALogThatIsDamagedOrAPrefix() throws IOException {
     for (int changes = 0; ; changes++) {
       LogFixture fixture = eight();

@@ -141,7 +141,10 @@ final class ReplicaRepairs {
 
   private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
-    if (log != null) {
+    if (log == null) {
+log = logs.restoreTopicId(damaged.id(), configOf(damaged));
+}
+if (log != null) {
       return log;
     }
     return RepairRule.maySkipLostOffsets(state)

@@ -667,13 +667,8 @@ log.configure(logConfig);
         checkpointer.writeEntry(known);
       }
       setAsideLogs.moveBack(aside, id);
-      SegmentedLog log =
-          new SegmentedLog(stateOf(id, logConfig, recover(known, logConfig)), appendLoop, host);
-      log.configure(logConfig);
-      logs.put(name, log);
-      checkpointer.forget(name);
-      appendLoop.execute(() -> host.checkpointSoon(() -> {}));
-      LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
+      SegmentedLog log = recoverAndServe(known, logConfig);
+LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
       return log;
     } catch (DamagedSegmentException e) {
       throw e;
@@ -683,7 +678,33 @@ log.configure(logConfig);
     }
   }
 
-  /** As {@link #delete}, of a log that could not be opened at start. */
+  /** Opens a log without a readable topic id as the log that a checkpoint entry describes. */
+SegmentedLog restoreTopicId(OffsetsCheckpoint.Entry known, LogConfig logConfig) throws DamagedSegmentException {
+String name = known.id().directoryName();
+releaseJournal(name);
+try {
+SegmentCheckpoint.delete(storage, name); // It may cover records of a damaged journal.
+PartitionMetadata.restore(storage, known.id());
+return recoverAndServe(known, logConfig);
+} catch (DamagedSegmentException e) {
+throw e;
+} catch (IOException e) {
+disk.failed(e);
+throw new LogStorageException("cannot open log " + path(name) + ": " + e.getMessage(), e);
+}
+}
+
+private SegmentedLog recoverAndServe(OffsetsCheckpoint.Entry known, LogConfig logConfig) throws IOException {
+LogState state = stateOf(known.id(), logConfig, recover(known, logConfig));
+SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+log.configure(logConfig);
+logs.put(log.directory(), log);
+checkpointer.forget(log.directory());
+appendLoop.execute(() -> host.checkpointSoon(() -> {}));
+return log;
+}
+
+/** As {@link #delete}, of a log that could not be opened at start. */
   CompletableFuture<Void> deleteUnopened(TopicPartitionId id) {
     CompletableFuture<Void> done = eraser.eraseUnopened(id, logs.get(id.directoryName()) == null);
     if (!done.isCompletedExceptionally()) {
