@@ -98,6 +98,40 @@ class HarmlessEventsTest {
     assertIntactFrom(8);
   }
 
+  @ParameterizedTest
+@ValueSource(strings = {"0+6[.]log", "0+4[.]log", ".*[.]log", "orders-3"})
+void laterSegmentThatIsRemovedWhileOpen_isReported_andTheLogCanBeRebuilt(String names) throws IOException {
+fixture.reopen();
+remove(names);
+
+for (int search = 0; search < 3; search++) {
+fixture.commitAndCheckpoint();
+}
+assertThat(fixture.log.damage()).contains(".log was removed");
+assertThat(fixture.log.lostStartEnd()).isNegative();
+
+fixture.log.takeOutOfService("damaged");
+assertThat(fixture.manager.rebuild(LogFixture.ID, fixture.config).damage()).isNull();
+fixture.run();
+assertThat(fixture.manager.offlineDirectories()).isEmpty();
+}
+
+  @Test
+void activeSegmentThatIsRemovedWhileOpen_stopsTakingRecords() throws IOException {
+fixture.config = fixture.configWith("segment.bytes", "10000");
+fixture.reopen();
+remove("0+6[.]log");
+fixture.commitAndCheckpoint();
+fixture.append("in the removed file");
+fixture.commitAndCheckpoint();
+
+fixture.append("safe");
+fixture.crashAndReopen();
+
+assertThat(fixture.valuesFrom(9)).containsExactly("safe");
+assertThat(fixture.log.damage()).isNotNull();
+}
+
   @Test
   void oldestSegmentsThatAreRemovedWhileOpen_areReported_andClosedOnceTheStartHasMoved()
       throws IOException {
@@ -121,7 +155,7 @@ class HarmlessEventsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log"})
+  @ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log", "orders-3/00000000000000000006.log"})
   void filesThatReturnBeforeTheStartHasMoved_loseNoRecord(String path) throws IOException {
     fixture.reopen();
 

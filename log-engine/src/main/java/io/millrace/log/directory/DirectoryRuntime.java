@@ -61,7 +61,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   /** Each of them holds the buffers and the producers of the log that it recovers. */
   private static final int MAX_OPENING_LOOPS = 7;
 
-  /** The search for removed segments costs the append loop one system call for each log. */
+  /** The search for removed segments costs the append loop up to three system calls for each log. */
   private static final int LOGS_PER_SEARCH = 200;
 
   private final LogStorage storage;
@@ -508,7 +508,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
       toSearch = logs().iterator();
     }
     for (int i = 0; i < LOGS_PER_SEARCH && toSearch.hasNext(); i++) {
-      toSearch.next().findRemovedStart();
+      toSearch.next().findRemovedSegments();
     }
     if (!toSearch.hasNext()) {
       toSearch = Collections.emptyIterator(); // a used iterator keeps its last log in memory

@@ -389,6 +389,9 @@ final class LogCatalog {
    */
   @Nullable SegmentedLog resume(SegmentedLog old, LogConfig logConfig) {
     TopicPartitionId id = old.id();
+if (isMissing(id)) {
+return null;
+}
     releaseJournal(old.directory());
     try {
       LogRecovery.RecoveredLog recovered = recover(old.lastCheckpointEntry(), logConfig);

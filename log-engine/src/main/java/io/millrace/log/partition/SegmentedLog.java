@@ -62,6 +62,7 @@ public final class SegmentedLog implements PartitionLog {
   private final LogFlusher flusher;
   private final LogCleaning cleaning;
   private final LogRepair repair;
+private final RemovedSegmentSearch removedSegments;
   private final long recoveredStart;
   private final List<Consumer<String>> offlineListeners = new ArrayList<>();
 
@@ -77,6 +78,7 @@ public final class SegmentedLog implements PartitionLog {
     this.flusher = new LogFlusher(this, state, host, trimmer);
     this.cleaning = new LogCleaning(this, state, host);
     this.repair = new LogRepair(this, state, host);
+this.removedSegments = new RemovedSegmentSearch(this, state, host);
     this.reader = new LogReader(state, host.readers(), repair::suspect);
   }
 
@@ -575,12 +577,13 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
-  /** See {@link LogTrimmer#findRemovedStart}. */
+  /** See {@link LogTrimmer#findRemovedStart} and {@link RemovedSegmentSearch}. */
   @Internal
-  public void findRemovedStart() {
+  public void findRemovedSegments() {
     try {
       if (isServing()) {
         trimmer.findRemovedStart();
+removedSegments.run();
       }
     } catch (IOException e) { // a read or a write reports a failed disk
       LOG.debug("cannot look for removed segments partition={}", state.id, e);
@@ -675,7 +678,7 @@ public final class SegmentedLog implements PartitionLog {
   public long lostStartEnd() {
     long start = logStartOffset();
     long stored = state.firstStoredOffset;
-    return stored > start && state.damage == null ? stored : -1;
+    return stored > start && state.damage == null && state.removedSegment == null ? stored : -1;
   }
 
   @Override
