@@ -125,12 +125,13 @@ final class ReplicaRepairs {
   }
 
   /**
-   * A rebuild ends by deleting the former segments. After an unclean election, those segments can
+   * A rebuild ends by deleting the former segments. After an unclean election or a restore of the quorum, those segments can
    * have acknowledged records that the leader lacks, so the whole log is set aside instead.
    */
   private PartitionLog rebuild(Damaged damaged, PartitionImage state) {
     TopicPartitionId id = damaged.id();
-    if (state.loss().uncleanEpoch() > 0) {
+    ReplicatedPartition former = damaged.partition();
+if (state.loss().uncleanEpoch() > 0 || (former != null && former.hasFutureEpoch(state))) {
       logs.setAside(id);
       if (!logs.damagedLogs().containsKey(id)) { // A missing log has nothing to set aside.
         return logs.getOrCreate(id, configOf(damaged));

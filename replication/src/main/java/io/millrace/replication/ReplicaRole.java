@@ -64,7 +64,10 @@ final class ReplicaRole {
   /** The leader epoch in which this replica takes no role, because it needs a new log; or -1. */
   private volatile int givenUpEpoch = -1;
 
-  private int partitionEpoch = -1;
+  /** The leader epoch of the last state that was applied while the log was in service. */
+private volatile int lastAppliedEpoch = Integer.MAX_VALUE;
+
+private int partitionEpoch = -1;
   private boolean stopped;
 
   /**
@@ -101,7 +104,12 @@ final class ReplicaRole {
     return givenUpEpoch == leaderEpoch;
   }
 
-  int lastLedEpoch() {
+  /** Whether the log was ahead of the partition's leader epoch when the log left service. */
+boolean endedInFutureEpoch() {
+return log.latestEpoch() > lastAppliedEpoch;
+}
+
+int lastLedEpoch() {
     return lastLedEpoch;
   }
 
@@ -187,6 +195,7 @@ final class ReplicaRole {
     waitingToLead = null;
     onRole = onNewRole;
     partitionEpoch = state.partitionEpoch();
+lastAppliedEpoch = state.leaderEpoch();
     log.setAllReplicasInSync(state.isr().containsAll(state.replicas()));
     if (log.hasFormer() && isInSyncFollower(state)) {
       log.removeFormer(); // the log has all that the leader has

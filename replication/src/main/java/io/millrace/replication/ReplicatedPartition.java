@@ -644,7 +644,12 @@ public final class ReplicatedPartition {
         });
   }
 
-  /** See {@link ReplicaRole#reviewFutureEpoch}. Any thread. */
+  /** Whether this offline log has a leader epoch that the metadata lack, or lacked while the log was in service. */
+boolean hasFutureEpoch(PartitionImage state) {
+return log.latestEpoch() > state.leaderEpoch() || role.endedInFutureEpoch();
+}
+
+/** See {@link ReplicaRole#reviewFutureEpoch}. Any thread. */
   void reviewFutureEpoch() {
     if (role.now() instanceof LeaderPartition leader && log.latestEpoch() > leader.leaderEpoch()) {
       boolean unused = // the next round of repairs tries again

@@ -49,14 +49,33 @@ class DamagedLeaderSimulationTest {
   }
 
   @Test
+void eligibleFollowerWithAFutureEpoch_setsItsLogAside() {
+run(story -> {
+SimulatedNode follower = story.cluster.node(story.state().eligible().get(0));
+story.cluster.network().cut(story.leader.id, follower.id);
+follower.start();
+story.cluster.time().runFor(3 * SECOND);
+story.appendBatchOfAFutureEpoch(follower);
+story.cluster.network().healAll();
+assertThat(story.state().eligible()).contains(follower.id);
+
+follower.start();
+story.cluster.time().runUntil("in sync", () -> story.state().isr().contains(follower.id), 120 * SECOND);
+
+assertThat(follower.setAsideLogs()).hasSize(1);
+});
+}
+
+@Test
   void damagedEpochInTheLastBatch_reachesNoFollower() {
     run(
         story -> {
-          story.appendBatchOfAFutureEpoch();
+          story.appendBatchOfAFutureEpoch(story.leader);
 
           story.restartAll();
 
           story.assertThatAllReplicasEndAt(BATCHES);
+assertThat(story.leader.setAsideLogs()).hasSize(1);
         });
   }
 
@@ -89,9 +108,9 @@ class DamagedLeaderSimulationTest {
       write((short) 1);
     }
 
-    private void stopLeader() {
-      leader.stop(() -> {});
-      cluster.time().runUntil("stop", () -> !leader.isRunning(), 60 * SECOND);
+    private void stop(SimulatedNode node) {
+node.stop(() -> {});
+      cluster.time().runUntil("stop", () -> !node.isRunning(), 60 * SECOND);
     }
 
     private MemoryRecords batch() {
@@ -102,11 +121,11 @@ class DamagedLeaderSimulationTest {
     }
 
     /** A flipped bit can have this effect, because no checksum covers the epoch. */
-    void appendBatchOfAFutureEpoch() {
-      PartitionLog log = replica(leader.id).log();
+    void appendBatchOfAFutureEpoch(SimulatedNode node) {
+PartitionLog log = replica(node.id).log();
       log.appendLoop().execute(() -> log.appendAsLeader(batch(), log.latestEpoch() + 256));
       cluster.time().runFor(SECOND);
-      stopLeader();
+stop(node);
     }
 
     private void write(short acks) {
@@ -120,7 +139,7 @@ class DamagedLeaderSimulationTest {
 
     /** Returns the offset of the record that it has damaged on the leader. */
     long damageOneOf(long from, long to) {
-      stopLeader();
+      stop(leader);
       Set<Long> offsets = leader.batches(SimulatedCluster.TOPIC, 0);
       offsets.removeIf(offset -> offset < from || offset >= to);
       Set<Long> intact = new HashSet<>(offsets);
