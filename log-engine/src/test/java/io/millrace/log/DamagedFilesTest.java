@@ -656,6 +656,22 @@ class DamagedFilesTest {
     assertThat(fixture.values()).containsExactly("a", "b", "c");
   }
 
+  @ParameterizedTest
+@EnumSource(Ending.class)
+void withoutBothFilesOfTheTransactionIndex_abortedRecordsStayHidden(Ending ending) throws IOException {
+History history = new History(ending);
+for (String file : history.intact.keySet()) {
+if (file.contains(".txnindex")) {
+history.put(file, null);
+}
+}
+
+assertThat(history.start()).isNull();
+history.stop();
+assertThat(history.start()).isNull();
+history.fixture.manager.abandon();
+}
+
   @Test
   void markerOfAnEarlierStop_doesNotCancelTheJournal() throws IOException {
     History history = new History(Ending.POWER_CUT);

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.segment.SparseIndex.Entry;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
  *   .timeindex: (largest timestamp before : int64 | relative offset : int32)*, and one more entry
  *               for the end of the segment
  * </pre>
+ *
+ * <p>The first batch needs no entry. The files begin with one only as a mark that the segment has
+ * aborted transactions. Earlier releases read that mark as an ordinary entry.
  *
  * <p>Up to release 1.2.0, the files had all entries, which can be megabytes. They are therefore
  * read in pieces.
@@ -56,7 +60,28 @@ record IndexFiles(LogStorage storage, String directory, long baseOffset) {
     return new SegmentIndex(baseOffset, pages());
   }
 
-  static byte[] encodeOffsets(SparseIndex entries) {
+  /** A copy of the entries that begins with the mark of aborted transactions. */
+static SparseIndex withAbortedMark(SparseIndex entries) {
+SparseIndex marked = new SparseIndex();
+marked.add(Entry.START);
+for (int i = 0; i < entries.size(); i++) {
+marked.add(entries.get(i));
+}
+return marked;
+}
+
+/** Whether the index says that the segment has aborted transactions; false if it is unreadable. */
+boolean hasAbortedMark() throws TooManyOpenFilesException {
+try (LogFile file = storage.open(path(SegmentFiles.INDEX), false)) {
+return file.size() > OFFSET_BYTES && readFully(file, 0, OFFSET_BYTES).getLong() == 0;
+} catch (TooManyOpenFilesException e) {
+throw e;
+} catch (IOException e) {
+return false; // reading the whole index reports it
+}
+}
+
+static byte[] encodeOffsets(SparseIndex entries) {
     ByteBuffer out = ByteBuffer.allocate(entries.size() * OFFSET_BYTES + CHECKSUM_BYTES);
     for (int i = 0; i < entries.size(); i++) {
       out.putInt(entries.get(i).relativeOffset()).putInt(entries.get(i).position());
@@ -110,7 +135,10 @@ record IndexFiles(LogStorage storage, String directory, long baseOffset) {
         ByteBuffer offsets = readFully(offsetFile, done * OFFSET_BYTES, piece * OFFSET_BYTES);
         ByteBuffer times = readFully(timeFile, done * TIME_BYTES, piece * TIME_BYTES);
         while (offsets.hasRemaining()) {
-          index.add(nextEntry(offsets, times));
+          Entry entry = nextEntry(offsets, times);
+if (!entry.equals(Entry.START)) {
+index.add(entry);
+}
         }
       }
       ByteBuffer end = readFully(timeFile, count * TIME_BYTES, TIME_BYTES);

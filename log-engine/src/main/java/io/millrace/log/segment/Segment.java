@@ -719,13 +719,10 @@ public final class Segment {
       return null;
     }
 
-    IndexBytes bytes =
-        new IndexBytes(
-            IndexFiles.encodeOffsets(index.outline()),
-            IndexFiles.encodeTimes(
-                index.outline(), stagedMaxTimestamp, (int) (nextOffset - baseOffset)),
-            aborted.encode());
-    storedIndex = new SoftReference<>(index);
+    byte[] transactions = aborted.encode();
+SparseIndex entries = transactions == null ? index.outline() : IndexFiles.withAbortedMark(index.outline());
+IndexBytes bytes = new IndexBytes(IndexFiles.encodeOffsets(entries), IndexFiles.encodeTimes(entries, stagedMaxTimestamp, (int) (nextOffset - baseOffset)), transactions);
+storedIndex = new SoftReference<>(index);
     return bytes;
   }
 

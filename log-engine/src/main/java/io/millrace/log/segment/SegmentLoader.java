@@ -124,7 +124,9 @@ public final class SegmentLoader {
     Segment segment = Segment.sealed(storage, directory, baseOffset, nextOffset);
     if (hasAborted || !indexed) {
       segment.aborted().mayExist(hasAborted);
-    }
+    } else {
+segment.aborted().noneUnlessMarked();
+}
     return segment;
   }
 
@@ -154,8 +156,8 @@ public final class SegmentLoader {
               stored.index(),
               stored.relativeEnd() == 0 ? -1 : beginMs(file, nowMs));
       segment.continueAfterStop();
-      if (hasAborted) {
-        segment.aborted().mayExist(true);
+      if (hasAborted || files.hasAbortedMark()) {
+segment.aborted().mayExist(hasAborted);
         segment.aborted().keep(segment.aborted().read());
       }
       return segment;
