@@ -88,7 +88,6 @@ final class Application {
       resume();
     } else if (pipelines == 0 || hasCoordinatorTopics()) {
       pipeline = new Pipeline(cluster, coordinators, "app" + ++pipelines + "-");
-      pipeline.idsMayExpire = life.hasSlowClock;
       pipeline.start();
       isRunning = true;
     }

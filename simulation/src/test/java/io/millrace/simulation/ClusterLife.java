@@ -52,7 +52,6 @@ final class ClusterLife {
   final Optional<StoreOperator> storeOperator;
   final DiskChanges disks;
 
-  boolean hasSlowClock;
 
   private final SimulatedScheduler time;
   private final SimulatedQuorumSide quorum;
@@ -150,7 +149,6 @@ final class ClusterLife {
   /** The broker may also be the first to register, so that nobody contradicts it at first. */
   private void setOneClockWrong(Machine machine) {
     Duration error = Duration.ofDays(random.nextBoolean() ? 40 : -40);
-    hasSlowClock = error.isNegative();
     cluster.reach(error.isNegative() ? "clock behind" : "clock ahead");
     cluster.note("the wrong clock is that of " + machine.node.id);
     machine.node.shiftClock(error);

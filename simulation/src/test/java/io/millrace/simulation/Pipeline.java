@@ -45,7 +45,6 @@ final class Pipeline implements Workload {
   static final String ABANDONED = "only its timeout can end a transaction";
   static final String LATE_REQUEST = "a request arrives after its sender has given up";
   static final String END_WHILE_DELETED = "a transaction ends while its topic is deleted";
-  static final String ID_EXPIRED = "a slow clock lets a transactional id expire";
   static final String REDELIVERY = "a message is delivered again";
   static final String ACCEPT_IN_DOUBT = "a receiver does not learn whether it has accepted";
 
@@ -79,12 +78,6 @@ final class Pipeline implements Workload {
   private final Map<String, Uuid> ids = new HashMap<>();
   private int workerFaults;
   private boolean stopped;
-
-  /**
-   * A limit in docs/reference/deletion.md: an id that a slow clock has dated can expire at once.
-   * Its worker then starts again, and all rules still hold.
-   */
-  boolean idsMayExpire;
 
   /**
    * @param prefix begins the names of the topics, processes and transactional ids

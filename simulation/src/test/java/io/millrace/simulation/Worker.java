@@ -317,11 +317,6 @@ final class Worker {
 
   /** The transaction has timed out, or another instance has taken the transactional id. */
   private void recover(String request, ErrorCode error) {
-    if (error == ErrorCode.INVALID_PRODUCER_ID_MAPPING && pipeline.idsMayExpire) {
-      pipeline.reach(Pipeline.ID_EXPIRED);
-      pipeline.onFenced(this);
-      return;
-    }
     if (!isFenced(error)
         && error != ErrorCode.INVALID_TXN_STATE
         && error != ErrorCode.TRANSACTION_ABORTABLE) {

@@ -99,9 +99,11 @@ final class TransactionTable {
     boolean open = value.state() == TransactionState.ONGOING;
     long duration = open ? value.timeoutMs() : idExpirationMs;
     long age = turn.earliestMillis() - (open ? value.startedMs() : value.updatedMs());
-    // The clock of the former coordinator may have been ahead.
-    long left = Math.max(0, Math.min(duration, duration - age));
-    turn.timers().set(id, turn.nowMillis() + left);
+    // The clock of the former coordinator may have been ahead or behind. A producer that still runs
+// gets the time to use its id again.
+long atLeast = open ? 0 : MIN_IDLE_MS;
+long left = Math.min(duration, Math.max(atLeast, duration - age));
+turn.timers().set(id, turn.nowMillis() + left);
   }
 
   /**
