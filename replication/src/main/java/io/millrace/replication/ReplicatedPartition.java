@@ -634,12 +634,12 @@ public final class ReplicatedPartition {
     return role.needsNewLogIn(leaderEpoch);
   }
 
-  /** Takes the log out of service, so that it can be rebuilt. */
+  /** Takes the log out of service, so that it can be rebuilt, unless the damage is gone by now. */
   void takeOutOfService(String reason) {
     loop.execute(
         () -> {
-          if (role.isServing()) {
-            log.takeOutOfService(reason);
+          if (role.isServing() && log.damage() != null) {
+log.takeOutOfService(reason);
           }
         });
   }
