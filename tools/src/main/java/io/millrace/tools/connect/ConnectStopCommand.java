@@ -1,5 +1,6 @@
 package io.millrace.tools.connect;
 
+import io.millrace.tools.cli.Polling;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;

@@ -1,5 +1,6 @@
 package io.millrace.tools.connect;
 
+import io.millrace.tools.cli.Polling;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.tools.cli.CommandFailure;

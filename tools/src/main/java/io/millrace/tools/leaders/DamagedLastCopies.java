@@ -1,5 +1,7 @@
 package io.millrace.tools.leaders;
 
+import java.time.Duration;
+import io.millrace.tools.cli.Polling;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
@@ -10,15 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The partitions whose only candidate cannot open its log, although its broker and disks work. The
  * broker repairs such a log after the controller has answered the request for an unclean election.
  */
 final class DamagedLastCopies {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ClusterOptions cluster;
   private final Admin admin;
@@ -56,17 +55,11 @@ final class DamagedLastCopies {
   }
 
   /** Returns false if the partition still has no leader at the deadline. */
-  boolean awaitLeader(TopicPartition partition, long deadlineNanos) {
-    while (!hasLeader(partition)) {
-      if (System.nanoTime() - deadlineNanos >= 0) {
-        return false;
-      }
-      LockSupport.parkNanos(PAUSE_NANOS);
-    }
-    return true;
-  }
+  boolean awaitLeader(TopicPartition partition, long deadlineNanos) throws InterruptedException {
+return Polling.until(Duration.ofNanos(deadlineNanos - System.nanoTime()), () -> hasLeader(partition));
+}
 
-  private boolean hasLeader(TopicPartition partition) {
+private boolean hasLeader(TopicPartition partition) {
     return cluster.await(admin.describeTopic(partition.topic())).partitions().stream()
         .anyMatch(one -> one.partition() == partition.partition() && one.hasLeader());
   }

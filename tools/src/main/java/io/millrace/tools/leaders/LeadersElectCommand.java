@@ -78,7 +78,7 @@ final class LeadersElectCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     try (Admin admin = cluster.admin()) {
       Map<TopicPartition, PartitionDescription> due = due(admin);
       if (due.isEmpty()) {
@@ -219,8 +219,8 @@ final class LeadersElectCommand implements Callable<Integer> {
   }
 
   private int elect(
-      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) {
-    Map<TopicPartition, CompletableFuture<Boolean>> answers =
+      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) throws InterruptedException {
+Map<TopicPartition, CompletableFuture<Boolean>> answers =
         admin.electLeaders(due.keySet(), kind.unclean);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
     int elected = 0;
