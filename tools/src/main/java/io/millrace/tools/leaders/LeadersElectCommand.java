@@ -1,5 +1,7 @@
 package io.millrace.tools.leaders;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -220,15 +222,17 @@ final class LeadersElectCommand implements Callable<Integer> {
 
   private int elect(
       Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) throws InterruptedException {
+Set<TopicPartition> asked = new LinkedHashSet<>(due.keySet());
+asked.removeIf(partition -> damaged.refusal(partition) != null);
 Map<TopicPartition, CompletableFuture<Boolean>> answers =
-        admin.electLeaders(due.keySet(), kind.unclean);
+        asked.isEmpty() ? Map.of() : admin.electLeaders(asked, kind.unclean);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
     int elected = 0;
     List<String> failures = new ArrayList<>();
     for (TopicPartition partition : due.keySet()) {
-      String failure = null;
+      String failure = damaged.refusal(partition);
       try {
-        boolean isAccepted = cluster.await(answers.get(partition));
+        boolean isAccepted = failure == null && cluster.await(answers.get(partition));
         if (damaged.contains(partition) && !damaged.awaitLeader(partition, deadlineNanos)) {
           failure =
               "the loss in "
@@ -237,14 +241,15 @@ Map<TopicPartition, CompletableFuture<Boolean>> answers =
                   + cluster.timeoutMs()
                   + " ms; see the log of that broker. A broker of release 1.2.0 or earlier needs"
                   + " unclean.leader.election.enable=true on the topic";
-          failures.add(failure);
         } else if (isAccepted) {
           elected++;
         }
       } catch (MillraceException e) {
-        failure = e.getMessage();
-        failures.add(String.valueOf(failure));
-      }
+        failure = String.valueOf(e.getMessage());
+}
+if (failure != null) {
+failures.add(failure);
+}
       if (console.json()) {
         console.printJson(json(partition, failure));
       }
@@ -275,7 +280,10 @@ Map<TopicPartition, CompletableFuture<Boolean>> answers =
     List<String> changes = new ArrayList<>();
     due.forEach(
         (partition, state) -> {
-          String obstacle = damaged.contains(partition) ? null : obstacle(state);
+          String obstacle = damaged.refusal(partition);
+if (obstacle == null && !damaged.contains(partition)) {
+obstacle = obstacle(state);
+}
           if (obstacle == null) {
             changes.add("elect a leader of " + partition);
           } else {
