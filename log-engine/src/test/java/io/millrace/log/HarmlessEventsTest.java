@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.SegmentFiles;
@@ -116,10 +117,31 @@ fixture.run();
 assertThat(fixture.manager.offlineDirectories()).isEmpty();
 }
 
-  @Test
-void activeSegmentThatIsRemovedWhileOpen_stopsTakingRecords() throws IOException {
+  @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void copyOfTheActiveSegmentThatIsPutBack_getsNoNewRecords(boolean isComplete) throws IOException {
 fixture.config = fixture.configWith("segment.bytes", "10000");
 fixture.reopen();
+byte[] copy = Objects.requireNonNull(AtomicFile.read(fixture.disk, segment(6)));
+remove("0+6[.]log");
+fixture.commitAndCheckpoint();
+AtomicFile.write(fixture.disk, "", segment(6), isComplete ? copy : new byte[0]);
+fixture.commitAndCheckpoint();
+assertThat(fixture.log.damage() == null).isEqualTo(isComplete);
+
+fixture.append("safe");
+fixture.crashAndReopen();
+
+assertThat(fixture.valuesFrom(8)).containsExactly("safe");
+}
+
+@Test
+void activeSegmentThatIsRemovedWhileOpen_stopsTakingRecords_alsoAfterAnotherGap() throws IOException {
+fixture.config = fixture.configWith("segment.bytes", "10000");
+fixture.reopen();
+remove("0+2[.]log");
+fixture.commitAndCheckpoint();
+fixture.commitAndCheckpoint();
 remove("0+6[.]log");
 fixture.commitAndCheckpoint();
 fixture.append("in the removed file");

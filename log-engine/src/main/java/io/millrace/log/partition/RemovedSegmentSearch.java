@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.storage.LogFile;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
@@ -24,6 +25,9 @@ private final LogHost host;
 /** The segment whose file the last search missed. */
 private @Nullable Segment missed;
 
+/** The active segment, if any search has missed its file. */
+private @Nullable Segment missedActive;
+
 private long sizeWhenMissed;
 private int searches;
 
@@ -38,27 +42,30 @@ void run() throws IOException {
 if (state.cleaning.swap != null) {
 return;
 }
+protectNewRecords();
 Segment segment = missed;
-if (segment == null || !isRemoved(segment)) {
+if (segment == null || !(isRemoved(segment) || hasShorterFile(segment))) {
 state.removedSegment = null;
-missed = find();
-sizeWhenMissed = missed == null ? 0 : missed.endPosition();
-return;
-}
-if (state.removedSegment == null) {
+missed = missedActive != null ? missedActive : findGap();
+} else if (state.removedSegment == null) {
 report(segment);
 }
-boolean takesWrites = segment.equals(state.segments.active()) && segment.endPosition() > sizeWhenMissed;
-if (takesWrites && state.storage.exists(state.directory())) {
+}
+
+/** A file that has returned may be a copy, which the open descriptor does not write to. */
+private void protectNewRecords() throws IOException {
+Segment active = state.segments.active();
+long size = active.endPosition();
+if (!active.equals(missedActive)) {
+missedActive = isRemoved(active) ? active : null;
+sizeWhenMissed = size;
+} else if ((size > sizeWhenMissed || (size > 0 && !isRemoved(active))) && state.storage.exists(state.directory())) {
 log.whileServing(this::continueInNewFile);
 }
 }
 
-/** Looks at the active segment and at one other, so that a long log costs no more. */
-private @Nullable Segment find() throws IOException {
-if (isRemoved(state.segments.active())) {
-return state.segments.active();
-}
+/** Looks at one segment in turn, so that a long log costs no more. */
+private @Nullable Segment findGap() throws IOException {
 List<Segment> segments = state.segments.from(state.offsets.logStartAcquire());
 if (segments.size() < 3) {
 return null;
@@ -70,7 +77,21 @@ return beginsGap ? segments.get(index) : null;
 }
 
 private boolean isRemoved(Segment segment) throws IOException {
-return !segment.isDeleted() && !state.storage.exists(AtomicFile.join(state.directory(), nameOf(segment)));
+return !segment.isDeleted() && !state.storage.exists(pathOf(segment));
+}
+
+private boolean hasShorterFile(Segment segment) throws IOException {
+if (segment.isDeleted()) {
+return false;
+}
+log.whileServing(log::writeOut);
+try (LogFile file = state.storage.open(pathOf(segment), false)) {
+return file.size() < segment.endPosition();
+}
+}
+
+private String pathOf(Segment segment) {
+return AtomicFile.join(state.directory(), nameOf(segment));
 }
 
 private void report(Segment segment) {
