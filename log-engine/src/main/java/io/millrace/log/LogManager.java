@@ -93,16 +93,18 @@ public interface LogManager {
    */
   @Nullable PartitionLog resume(TopicPartitionId id, LogConfig config);
 
-/**
- * Gives a damaged log without a readable topic id the id from its checkpoint entry, and opens the log. Nothing proves that the segments belong to this topic, so call this only where an unclean election is allowed.
- *
- * @return null if the log has other damage
- * @throws LogStorageException when the files cannot be read or written
- */
-@Internal
-default @Nullable PartitionLog restoreTopicId(TopicPartitionId id, LogConfig config) {
-return null;
-}
+  /**
+   * Gives a damaged log without a readable topic id the id from its checkpoint entry, and opens the
+   * log. Nothing proves that the segments belong to this topic, so call this only where an unclean
+   * election is allowed.
+   *
+   * @return null if the log has other damage
+   * @throws LogStorageException when the files cannot be read or written
+   */
+  @Internal
+  default @Nullable PartitionLog restoreTopicId(TopicPartitionId id, LogConfig config) {
+    return null;
+  }
 
   /**
    * Deletes a log: when the future completes, it is no longer in {@link #logs()} and its directory

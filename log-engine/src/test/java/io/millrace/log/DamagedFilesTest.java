@@ -657,20 +657,21 @@ class DamagedFilesTest {
   }
 
   @ParameterizedTest
-@EnumSource(Ending.class)
-void withoutBothFilesOfTheTransactionIndex_abortedRecordsStayHidden(Ending ending) throws IOException {
-History history = new History(ending);
-for (String file : history.intact.keySet()) {
-if (file.contains(".txnindex")) {
-history.put(file, null);
-}
-}
+  @EnumSource(Ending.class)
+  void withoutBothFilesOfTheTransactionIndex_abortedRecordsStayHidden(Ending ending)
+      throws IOException {
+    History history = new History(ending);
+    for (String file : history.intact.keySet()) {
+      if (file.contains(".txnindex")) {
+        history.put(file, null);
+      }
+    }
 
-assertThat(history.start()).isNull();
-history.stop();
-assertThat(history.start()).isNull();
-history.fixture.manager.abandon();
-}
+    assertThat(history.start()).isNull();
+    history.stop();
+    assertThat(history.start()).isNull();
+    history.fixture.manager.abandon();
+  }
 
   @Test
   void markerOfAnEarlierStop_doesNotCancelTheJournal() throws IOException {

@@ -1,6 +1,5 @@
 package io.millrace.log;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.SegmentFiles;
@@ -8,6 +7,7 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,59 +100,61 @@ class HarmlessEventsTest {
   }
 
   @ParameterizedTest
-@ValueSource(strings = {"0+6[.]log", "0+4[.]log", ".*[.]log", "orders-3"})
-void laterSegmentThatIsRemovedWhileOpen_isReported_andTheLogCanBeRebuilt(String names) throws IOException {
-fixture.reopen();
-remove(names);
+  @ValueSource(strings = {"0+6[.]log", "0+4[.]log", ".*[.]log", "orders-3"})
+  void laterSegmentThatIsRemovedWhileOpen_isReported_andTheLogCanBeRebuilt(String names)
+      throws IOException {
+    fixture.reopen();
+    remove(names);
 
-for (int search = 0; search < 3; search++) {
-fixture.commitAndCheckpoint();
-}
-assertThat(fixture.log.damage()).contains(".log was removed");
-assertThat(fixture.log.lostStartEnd()).isNegative();
+    for (int search = 0; search < 3; search++) {
+      fixture.commitAndCheckpoint();
+    }
+    assertThat(fixture.log.damage()).contains(".log was removed");
+    assertThat(fixture.log.lostStartEnd()).isNegative();
 
-fixture.log.takeOutOfService("damaged");
-assertThat(fixture.manager.rebuild(LogFixture.ID, fixture.config).damage()).isNull();
-fixture.run();
-assertThat(fixture.manager.offlineDirectories()).isEmpty();
-}
+    fixture.log.takeOutOfService("damaged");
+    assertThat(fixture.manager.rebuild(LogFixture.ID, fixture.config).damage()).isNull();
+    fixture.run();
+    assertThat(fixture.manager.offlineDirectories()).isEmpty();
+  }
 
   @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void copyOfTheActiveSegmentThatIsPutBack_getsNoNewRecords(boolean isComplete) throws IOException {
-fixture.config = fixture.configWith("segment.bytes", "10000");
-fixture.reopen();
-byte[] copy = Objects.requireNonNull(AtomicFile.read(fixture.disk, segment(6)));
-remove("0+6[.]log");
-fixture.commitAndCheckpoint();
-AtomicFile.write(fixture.disk, "", segment(6), isComplete ? copy : new byte[0]);
-fixture.commitAndCheckpoint();
-assertThat(fixture.log.damage() == null).isEqualTo(isComplete);
+  @ValueSource(booleans = {true, false})
+  void copyOfTheActiveSegmentThatIsPutBack_getsNoNewRecords(boolean isComplete) throws IOException {
+    fixture.config = fixture.configWith("segment.bytes", "10000");
+    fixture.reopen();
+    byte[] copy = Objects.requireNonNull(AtomicFile.read(fixture.disk, segment(6)));
+    remove("0+6[.]log");
+    fixture.commitAndCheckpoint();
+    AtomicFile.write(fixture.disk, "", segment(6), isComplete ? copy : new byte[0]);
+    fixture.commitAndCheckpoint();
+    assertThat(fixture.log.damage() == null).isEqualTo(isComplete);
 
-fixture.append("safe");
-fixture.crashAndReopen();
+    fixture.append("safe");
+    fixture.crashAndReopen();
 
-assertThat(fixture.valuesFrom(8)).containsExactly("safe");
-}
+    assertThat(fixture.valuesFrom(8)).containsExactly("safe");
+  }
 
-@Test
-void activeSegmentThatIsRemovedWhileOpen_stopsTakingRecords_alsoAfterAnotherGap() throws IOException {
-fixture.config = fixture.configWith("segment.bytes", "10000");
-fixture.reopen();
-remove("0+2[.]log");
-fixture.commitAndCheckpoint();
-fixture.commitAndCheckpoint();
-remove("0+6[.]log");
-fixture.commitAndCheckpoint();
-fixture.append("in the removed file");
-fixture.commitAndCheckpoint();
+  @Test
+  void activeSegmentThatIsRemovedWhileOpen_stopsTakingRecords_alsoAfterAnotherGap()
+      throws IOException {
+    fixture.config = fixture.configWith("segment.bytes", "10000");
+    fixture.reopen();
+    remove("0+2[.]log");
+    fixture.commitAndCheckpoint();
+    fixture.commitAndCheckpoint();
+    remove("0+6[.]log");
+    fixture.commitAndCheckpoint();
+    fixture.append("in the removed file");
+    fixture.commitAndCheckpoint();
 
-fixture.append("safe");
-fixture.crashAndReopen();
+    fixture.append("safe");
+    fixture.crashAndReopen();
 
-assertThat(fixture.valuesFrom(9)).containsExactly("safe");
-assertThat(fixture.log.damage()).isNotNull();
-}
+    assertThat(fixture.valuesFrom(9)).containsExactly("safe");
+    assertThat(fixture.log.damage()).isNotNull();
+  }
 
   @Test
   void oldestSegmentsThatAreRemovedWhileOpen_areReported_andClosedOnceTheStartHasMoved()
@@ -177,7 +179,12 @@ assertThat(fixture.log.damage()).isNotNull();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"orders-3", "orders-3/00000000000000000000.log", "orders-3/00000000000000000006.log"})
+  @ValueSource(
+      strings = {
+        "orders-3",
+        "orders-3/00000000000000000000.log",
+        "orders-3/00000000000000000006.log"
+      })
   void filesThatReturnBeforeTheStartHasMoved_loseNoRecord(String path) throws IOException {
     fixture.reopen();
 
@@ -199,7 +206,7 @@ assertThat(fixture.log.damage()).isNotNull();
   }
 
   private void remove(String names) throws IOException {
-    for (String directory : List.of("", "orders-3")) {
+    for (String directory : List.of("orders-3", "")) {
       for (String name : fixture.disk.list(directory)) {
         if (name.matches(names)) {
           fixture.disk.delete(AtomicFile.join(directory, name));

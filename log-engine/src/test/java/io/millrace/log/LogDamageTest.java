@@ -858,33 +858,34 @@ final class LogDamageTest {
   }
 
   @Test
-void damagedBaseOffsetOfTheLastBatch_isFoundWhenTheLogIsResumed() throws IOException {
-LogFixture fixture = eight();
-fixture.append("alone in its segment");
-stop(fixture);
-fixture.disk.delete(segment(0));
-fixture.reopen();
-fixture.log.takeOutOfService("damaged");
-fixture.disk.corrupt(segment(8), 6);
+  void damagedBaseOffsetOfTheLastBatch_isFoundWhenTheLogIsResumed() throws IOException {
+    LogFixture fixture = eight();
+    fixture.append("alone in its segment");
+    stop(fixture);
+    fixture.disk.delete(segment(0));
+    fixture.reopen();
+    fixture.log.takeOutOfService("damaged");
+    fixture.disk.corrupt(segment(8), 6);
 
-PartitionLog resumed = Objects.requireNonNull(fixture.manager.resume(LogFixture.ID, fixture.config));
+    PartitionLog resumed =
+        Objects.requireNonNull(fixture.manager.resume(LogFixture.ID, fixture.config));
 
-assertThat(resumed.damage()).contains("has no offset 8");
-}
+    assertThat(resumed.damage()).contains("has no offset 8");
+  }
 
   @Test
-void logWithoutItsTopicIdAndItsEnd_keepsTheSegmentsBeforeTheDamage() throws IOException {
-LogFixture fixture = eight();
-stop(fixture);
-fixture.disk.cut(segment(6), 1);
-fixture.disk.delete("orders-3/partition.metadata");
-fixture.reopenDirectory();
+  void logWithoutItsTopicIdAndItsEnd_keepsTheSegmentsBeforeTheDamage() throws IOException {
+    LogFixture fixture = eight();
+    stop(fixture);
+    fixture.disk.cut(segment(6), 1);
+    fixture.disk.delete("orders-3/partition.metadata");
+    fixture.reopenDirectory();
 
-assertThat(fixture.manager.restoreTopicId(LogFixture.ID, fixture.config)).isNull();
-rebuild(fixture);
+    assertThat(fixture.manager.restoreTopicId(LogFixture.ID, fixture.config)).isNull();
+    rebuild(fixture);
 
-assertThat(fixture.valuesFrom(0)).hasSize(6);
-}
+    assertThat(fixture.valuesFrom(0)).hasSize(6);
+  }
 
   @Test
   void rebuildingCutShortByACrash_leavesALogThatIsDamagedOrAPrefix() throws IOException {

@@ -125,13 +125,14 @@ final class ReplicaRepairs {
   }
 
   /**
-   * A rebuild ends by deleting the former segments. After an unclean election or a restore of the quorum, those segments can
-   * have acknowledged records that the leader lacks, so the whole log is set aside instead.
+   * A rebuild ends by deleting the former segments. After an unclean election or a restore of the
+   * quorum, those segments can have acknowledged records that the leader lacks, so the whole log is
+   * set aside instead.
    */
   private PartitionLog rebuild(Damaged damaged, PartitionImage state) {
     TopicPartitionId id = damaged.id();
     ReplicatedPartition former = damaged.partition();
-if (state.loss().uncleanEpoch() > 0 || (former != null && former.hasFutureEpoch(state))) {
+    if (state.loss().uncleanEpoch() > 0 || (former != null && former.hasFutureEpoch(state))) {
       logs.setAside(id);
       if (!logs.damagedLogs().containsKey(id)) { // A missing log has nothing to set aside.
         return logs.getOrCreate(id, configOf(damaged));
@@ -143,9 +144,9 @@ if (state.loss().uncleanEpoch() > 0 || (former != null && former.hasFutureEpoch(
   private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
     if (log == null) {
-log = logs.restoreTopicId(damaged.id(), configOf(damaged));
-}
-if (log != null) {
+      log = logs.restoreTopicId(damaged.id(), configOf(damaged));
+    }
+    if (log != null) {
       return log;
     }
     return RepairRule.maySkipLostOffsets(state)

@@ -65,9 +65,9 @@ final class ReplicaRole {
   private volatile int givenUpEpoch = -1;
 
   /** The leader epoch of the last state that was applied while the log was in service. */
-private volatile int lastAppliedEpoch = Integer.MAX_VALUE;
+  private volatile int lastAppliedEpoch = Integer.MAX_VALUE;
 
-private int partitionEpoch = -1;
+  private int partitionEpoch = -1;
   private boolean stopped;
 
   /**
@@ -105,11 +105,11 @@ private int partitionEpoch = -1;
   }
 
   /** Whether the log was ahead of the partition's leader epoch when the log left service. */
-boolean endedInFutureEpoch() {
-return log.latestEpoch() > lastAppliedEpoch;
-}
+  boolean endedInFutureEpoch() {
+    return log.latestEpoch() > lastAppliedEpoch;
+  }
 
-int lastLedEpoch() {
+  int lastLedEpoch() {
     return lastLedEpoch;
   }
 
@@ -195,7 +195,7 @@ int lastLedEpoch() {
     waitingToLead = null;
     onRole = onNewRole;
     partitionEpoch = state.partitionEpoch();
-lastAppliedEpoch = state.leaderEpoch();
+    lastAppliedEpoch = state.leaderEpoch();
     log.setAllReplicasInSync(state.isr().containsAll(state.replicas()));
     if (log.hasFormer() && isInSyncFollower(state)) {
       log.removeFormer(); // the log has all that the leader has

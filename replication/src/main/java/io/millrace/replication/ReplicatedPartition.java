@@ -639,17 +639,20 @@ public final class ReplicatedPartition {
     loop.execute(
         () -> {
           if (role.isServing() && log.damage() != null) {
-log.takeOutOfService(reason);
+            log.takeOutOfService(reason);
           }
         });
   }
 
-  /** Whether this offline log has a leader epoch that the metadata lack, or lacked while the log was in service. */
-boolean hasFutureEpoch(PartitionImage state) {
-return log.latestEpoch() > state.leaderEpoch() || role.endedInFutureEpoch();
-}
+  /**
+   * Whether this offline log has a leader epoch that the metadata lack, or lacked while the log was
+   * in service.
+   */
+  boolean hasFutureEpoch(PartitionImage state) {
+    return log.latestEpoch() > state.leaderEpoch() || role.endedInFutureEpoch();
+  }
 
-/** See {@link ReplicaRole#reviewFutureEpoch}. Any thread. */
+  /** See {@link ReplicaRole#reviewFutureEpoch}. Any thread. */
   void reviewFutureEpoch() {
     if (role.now() instanceof LeaderPartition leader && log.latestEpoch() > leader.leaderEpoch()) {
       boolean unused = // the next round of repairs tries again

@@ -52,7 +52,6 @@ final class ClusterLife {
   final Optional<StoreOperator> storeOperator;
   final DiskChanges disks;
 
-
   private final SimulatedScheduler time;
   private final SimulatedQuorumSide quorum;
   private final EventLoop loop;

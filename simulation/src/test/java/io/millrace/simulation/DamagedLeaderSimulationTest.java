@@ -49,24 +49,28 @@ class DamagedLeaderSimulationTest {
   }
 
   @Test
-void eligibleFollowerWithAFutureEpoch_setsItsLogAside() {
-run(story -> {
-SimulatedNode follower = story.cluster.node(story.state().eligible().get(0));
-story.cluster.network().cut(story.leader.id, follower.id);
-follower.start();
-story.cluster.time().runFor(3 * SECOND);
-story.appendBatchOfAFutureEpoch(follower);
-story.cluster.network().healAll();
-assertThat(story.state().eligible()).contains(follower.id);
+  void eligibleFollowerWithAFutureEpoch_setsItsLogAside() {
+    run(
+        story -> {
+          SimulatedNode follower = story.cluster.node(story.state().eligible().get(0));
+          story.cluster.network().cut(story.leader.id, follower.id);
+          follower.start();
+          story.cluster.time().runFor(3 * SECOND);
+          story.appendBatchOfAFutureEpoch(follower);
+          story.cluster.network().healAll();
+          assertThat(story.state().eligible()).contains(follower.id);
 
-follower.start();
-story.cluster.time().runUntil("in sync", () -> story.state().isr().contains(follower.id), 120 * SECOND);
+          follower.start();
+          story
+              .cluster
+              .time()
+              .runUntil("in sync", () -> story.state().isr().contains(follower.id), 120 * SECOND);
 
-assertThat(follower.setAsideLogs()).hasSize(1);
-});
-}
+          assertThat(follower.setAsideLogs()).hasSize(1);
+        });
+  }
 
-@Test
+  @Test
   void damagedEpochInTheLastBatch_reachesNoFollower() {
     run(
         story -> {
@@ -75,7 +79,7 @@ assertThat(follower.setAsideLogs()).hasSize(1);
           story.restartAll();
 
           story.assertThatAllReplicasEndAt(BATCHES);
-assertThat(story.leader.setAsideLogs()).hasSize(1);
+          assertThat(story.leader.setAsideLogs()).hasSize(1);
         });
   }
 
@@ -109,7 +113,7 @@ assertThat(story.leader.setAsideLogs()).hasSize(1);
     }
 
     private void stop(SimulatedNode node) {
-node.stop(() -> {});
+      node.stop(() -> {});
       cluster.time().runUntil("stop", () -> !node.isRunning(), 60 * SECOND);
     }
 
@@ -122,10 +126,10 @@ node.stop(() -> {});
 
     /** A flipped bit can have this effect, because no checksum covers the epoch. */
     void appendBatchOfAFutureEpoch(SimulatedNode node) {
-PartitionLog log = replica(node.id).log();
+      PartitionLog log = replica(node.id).log();
       log.appendLoop().execute(() -> log.appendAsLeader(batch(), log.latestEpoch() + 256));
       cluster.time().runFor(SECOND);
-stop(node);
+      stop(node);
     }
 
     private void write(short acks) {

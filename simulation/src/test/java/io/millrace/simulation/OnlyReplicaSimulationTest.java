@@ -92,22 +92,23 @@ class OnlyReplicaSimulationTest {
   }
 
   @Test
-void withoutTheTopicId_anUncleanElectionKeepsAllRecords() {
-run(story -> {
-story.pass(10); // a checkpoint
-story.write();
-story.node.crash(true);
-story.remove("partition.metadata");
-story.node.start();
-story.pass(10);
-assertThat(story.leader()).isNull();
+  void withoutTheTopicId_anUncleanElectionKeepsAllRecords() {
+    run(
+        story -> {
+          story.pass(10); // a checkpoint
+          story.write();
+          story.node.crash(true);
+          story.remove("partition.metadata");
+          story.node.start();
+          story.pass(10);
+          assertThat(story.leader()).isNull();
 
-story.cluster.ask(new ElectLeaders(true, List.of(new ElectLeaders.Partition(TOPIC, 0))));
+          story.cluster.ask(new ElectLeaders(true, List.of(new ElectLeaders.Partition(TOPIC, 0))));
 
-story.assertHealthyAndWritesAt(RECORDS + 1);
-assertThat(story.awaitLeader().log().logStartOffset()).isZero();
-});
-}
+          story.assertHealthyAndWritesAt(RECORDS + 1);
+          assertThat(story.awaitLeader().log().logStartOffset()).isZero();
+        });
+  }
 
   @Test
   void futureEpoch_isReportedUntilItsRecordsAreDeleted_andThenNeedsNoRestart() {

@@ -381,7 +381,7 @@ public final class DirectoryLogManager implements LogManager {
       return runtime.catalog().reopen(aside, id, config);
     } catch (DamagedSegmentException e) {
       throw new LogStorageException(refuse(runtime, aside.entry(id), e).reason(), e);
-}
+    }
   }
 
   /** Sets aside the logs of other topics with this name. */
@@ -515,34 +515,35 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Internal
-@Override
-public synchronized @Nullable PartitionLog restoreTopicId(TopicPartitionId id, LogConfig config) {
-if (closed || !(unopened.get(id) instanceof Refused found) || !found.isDamaged()) {
-return null;
-}
-LogCatalog catalog = found.runtime().catalog();
-OffsetsCheckpoint.Entry known = found.known();
-if (known == null || !known.id().equals(id) || !catalog.mayHaveUnnamedLog(id)) {
-return null;
-}
-try {
-PartitionLog log = catalog.restoreTopicId(known, config);
-unopened.remove(id);
-return log;
-} catch (DamagedSegmentException e) {
-refuse(found.runtime(), known, e);
-return null;
-}
-}
+  @Override
+  public synchronized @Nullable PartitionLog restoreTopicId(TopicPartitionId id, LogConfig config) {
+    if (closed || !(unopened.get(id) instanceof Refused found) || !found.isDamaged()) {
+      return null;
+    }
+    LogCatalog catalog = found.runtime().catalog();
+    OffsetsCheckpoint.Entry known = found.known();
+    if (known == null || !known.id().equals(id) || !catalog.mayHaveUnnamedLog(id)) {
+      return null;
+    }
+    try {
+      PartitionLog log = catalog.restoreTopicId(known, config);
+      unopened.remove(id);
+      return log;
+    } catch (DamagedSegmentException e) {
+      refuse(found.runtime(), known, e);
+      return null;
+    }
+  }
 
-private Refused refuse(DirectoryRuntime runtime, OffsetsCheckpoint.Entry known, DamagedSegmentException damage) {
-String reason = "log " + known.id() + " cannot be recovered: " + damage.getMessage();
-Refused refused = new Refused(runtime, reason, new LogDamage(damage.offset(), reason), known);
-unopened.put(known.id(), refused);
-return refused;
-}
+  private Refused refuse(
+      DirectoryRuntime runtime, OffsetsCheckpoint.Entry known, DamagedSegmentException damage) {
+    String reason = "log " + known.id() + " cannot be recovered: " + damage.getMessage();
+    Refused refused = new Refused(runtime, reason, new LogDamage(damage.offset(), reason), known);
+    unopened.put(known.id(), refused);
+    return refused;
+  }
 
-@Override
+  @Override
   public synchronized CompletableFuture<Void> delete(TopicPartitionId id) {
     unopened.remove(id, LOST);
     if (unopened.get(id) instanceof Refused refused) {

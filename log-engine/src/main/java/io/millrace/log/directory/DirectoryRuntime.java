@@ -61,7 +61,9 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   /** Each of them holds the buffers and the producers of the log that it recovers. */
   private static final int MAX_OPENING_LOOPS = 7;
 
-  /** The search for removed segments costs the append loop up to three system calls for each log. */
+  /**
+   * The search for removed segments costs the append loop up to three system calls for each log.
+   */
   private static final int LOGS_PER_SEARCH = 200;
 
   private final LogStorage storage;

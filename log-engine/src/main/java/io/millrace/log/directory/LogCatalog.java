@@ -389,18 +389,18 @@ final class LogCatalog {
    */
   @Nullable SegmentedLog resume(SegmentedLog old, LogConfig logConfig) {
     TopicPartitionId id = old.id();
-if (isMissing(id)) {
-return null;
-}
+    if (isMissing(id)) {
+      return null;
+    }
     releaseJournal(old.directory());
     try {
       LogRecovery.RecoveredLog recovered = recover(old.lastCheckpointEntry(), logConfig);
       LogState state = stateOf(id, logConfig, recovered);
       if (old.knownDamage() != null) {
-state.keepDamage(old.knownDamage());
-}
-SegmentedLog log = new SegmentedLog(state, appendLoop, host);
-log.configure(logConfig);
+        state.keepDamage(old.knownDamage());
+      }
+      SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+      log.configure(logConfig);
       logs.put(id.directoryName(), log);
       letGo(old);
       return log;
@@ -671,7 +671,7 @@ log.configure(logConfig);
       }
       setAsideLogs.moveBack(aside, id);
       SegmentedLog log = recoverAndServe(known, logConfig);
-LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
+      LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
       return log;
     } catch (DamagedSegmentException e) {
       throw e;
@@ -682,32 +682,34 @@ LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.log
   }
 
   /** Opens a log without a readable topic id as the log that a checkpoint entry describes. */
-SegmentedLog restoreTopicId(OffsetsCheckpoint.Entry known, LogConfig logConfig) throws DamagedSegmentException {
-String name = known.id().directoryName();
-releaseJournal(name);
-try {
-SegmentCheckpoint.delete(storage, name); // It may cover records of a damaged journal.
-PartitionMetadata.restore(storage, known.id());
-return recoverAndServe(known, logConfig);
-} catch (DamagedSegmentException e) {
-throw e;
-} catch (IOException e) {
-disk.failed(e);
-throw new LogStorageException("cannot open log " + path(name) + ": " + e.getMessage(), e);
-}
-}
+  SegmentedLog restoreTopicId(OffsetsCheckpoint.Entry known, LogConfig logConfig)
+      throws DamagedSegmentException {
+    String name = known.id().directoryName();
+    releaseJournal(name);
+    try {
+      SegmentCheckpoint.delete(storage, name); // It may cover records of a damaged journal.
+      PartitionMetadata.restore(storage, known.id());
+      return recoverAndServe(known, logConfig);
+    } catch (DamagedSegmentException e) {
+      throw e;
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException("cannot open log " + path(name) + ": " + e.getMessage(), e);
+    }
+  }
 
-private SegmentedLog recoverAndServe(OffsetsCheckpoint.Entry known, LogConfig logConfig) throws IOException {
-LogState state = stateOf(known.id(), logConfig, recover(known, logConfig));
-SegmentedLog log = new SegmentedLog(state, appendLoop, host);
-log.configure(logConfig);
-logs.put(log.directory(), log);
-checkpointer.forget(log.directory());
-appendLoop.execute(() -> host.checkpointSoon(() -> {}));
-return log;
-}
+  private SegmentedLog recoverAndServe(OffsetsCheckpoint.Entry known, LogConfig logConfig)
+      throws IOException {
+    LogState state = stateOf(known.id(), logConfig, recover(known, logConfig));
+    SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+    log.configure(logConfig);
+    logs.put(log.directory(), log);
+    checkpointer.forget(log.directory());
+    appendLoop.execute(() -> host.checkpointSoon(() -> {}));
+    return log;
+  }
 
-/** As {@link #delete}, of a log that could not be opened at start. */
+  /** As {@link #delete}, of a log that could not be opened at start. */
   CompletableFuture<Void> deleteUnopened(TopicPartitionId id) {
     CompletableFuture<Void> done = eraser.eraseUnopened(id, logs.get(id.directoryName()) == null);
     if (!done.isCompletedExceptionally()) {

@@ -57,8 +57,8 @@ public final class LogState {
   /** The first damage that was found in the flushed data. */
   volatile @Nullable LogDamage damage;
 
-/** See {@link RemovedSegmentSearch}. No note is stored, because a start misses the file too. */
-volatile @Nullable LogDamage removedSegment;
+  /** See {@link RemovedSegmentSearch}. No note is stored, because a start misses the file too. */
+  volatile @Nullable LogDamage removedSegment;
 
   /**
    * The segments before this offset were missing or empty when the log was opened, or were removed
@@ -200,10 +200,10 @@ volatile @Nullable LogDamage removedSegment;
     long start = offsets.logStartAcquire();
     long stored = firstStoredOffset;
     LogDamage other = damage;
-LogDamage removed = removedSegment;
-if (removed != null && (other == null || removed.offset() < other.offset())) {
-other = removed;
-}
+    LogDamage removed = removedSegment;
+    if (removed != null && (other == null || removed.offset() < other.offset())) {
+      other = removed;
+    }
     if (stored <= start) {
       return other;
     }

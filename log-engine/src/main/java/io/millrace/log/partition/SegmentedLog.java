@@ -62,7 +62,7 @@ public final class SegmentedLog implements PartitionLog {
   private final LogFlusher flusher;
   private final LogCleaning cleaning;
   private final LogRepair repair;
-private final RemovedSegmentSearch removedSegments;
+  private final RemovedSegmentSearch removedSegments;
   private final long recoveredStart;
   private final List<Consumer<String>> offlineListeners = new ArrayList<>();
 
@@ -78,7 +78,7 @@ private final RemovedSegmentSearch removedSegments;
     this.flusher = new LogFlusher(this, state, host, trimmer);
     this.cleaning = new LogCleaning(this, state, host);
     this.repair = new LogRepair(this, state, host);
-this.removedSegments = new RemovedSegmentSearch(this, state, host);
+    this.removedSegments = new RemovedSegmentSearch(this, state, host);
     this.reader = new LogReader(state, host.readers(), repair::suspect);
   }
 
@@ -583,7 +583,7 @@ this.removedSegments = new RemovedSegmentSearch(this, state, host);
     try {
       if (isServing()) {
         trimmer.findRemovedStart();
-removedSegments.run();
+        removedSegments.run();
       }
     } catch (IOException e) { // a read or a write reports a failed disk
       LOG.debug("cannot look for removed segments partition={}", state.id, e);
@@ -744,7 +744,7 @@ removedSegments.run();
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
     LogDamage known = state.damage; // A rebuild must begin at the earliest damage.
-if (gap >= 0 && !config.compaction().enabled() && (known == null || gap < known.offset())) {
+    if (gap >= 0 && !config.compaction().enabled() && (known == null || gap < known.offset())) {
       repair.damageFound(
           new LogDamage(gap, state.path() + " has no offset " + gap + " before its last batch"));
     }

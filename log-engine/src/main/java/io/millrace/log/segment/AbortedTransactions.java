@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most segments have no such file, so a lost one would bring aborted records back. A second file
  * therefore repeats its checksum. Unless the two agree, the transactions are unknown. The second
- * file is empty if an earlier release wrote the first. A mark in the {@link IndexFiles} shows the loss of both files.
+ * file is empty if an earlier release wrote the first. A mark in the {@link IndexFiles} shows the
+ * loss of both files.
  *
  * <p>Any thread reads. The append loop changes them, and the flush loop the file.
  */
@@ -34,8 +35,8 @@ public final class AbortedTransactions {
   private volatile SoftReference<AbortedIndex> cached = new SoftReference<>(null);
   private volatile boolean hasFile;
 
-/** Whether an index without the mark proves that there are none. */
-private volatile boolean trustsIndex;
+  /** Whether an index without the mark proves that there are none. */
+  private volatile boolean trustsIndex;
 
   AbortedTransactions(LogStorage storage, String directory, long baseOffset) {
     this.storage = storage;
@@ -63,13 +64,13 @@ private volatile boolean trustsIndex;
       known = SegmentLoader.readAborted(storage, path(), checksumPath());
       cached = new SoftReference<>(known);
     } else if (known == null && trustsIndex) {
-if (new IndexFiles(storage, directory, baseOffset).hasAbortedMark()) {
-trustsIndex = false; // Compaction or retention may take the index away.
-} else {
-known = AbortedIndex.NONE;
-cache(known);
-}
-}
+      if (new IndexFiles(storage, directory, baseOffset).hasAbortedMark()) {
+        trustsIndex = false; // Compaction or retention may take the index away.
+      } else {
+        known = AbortedIndex.NONE;
+        cache(known);
+      }
+    }
     return known;
   }
 
@@ -103,13 +104,16 @@ cache(known);
     hasFile = inFile;
   }
 
-  /** Notes that a sealed segment has no file. The first read checks the index, so that a start need not. */
-void noneUnlessMarked() {
-live = null;
-trustsIndex = true;
-}
+  /**
+   * Notes that a sealed segment has no file. The first read checks the index, so that a start need
+   * not.
+   */
+  void noneUnlessMarked() {
+    live = null;
+    trustsIndex = true;
+  }
 
-/** Adds what the last staged batch aborted. Before readers can see that batch. */
+  /** Adds what the last staged batch aborted. Before readers can see that batch. */
   public void add(AbortedTransaction transaction) {
     AbortedIndex index = live;
     if (index == null) {

@@ -1,10 +1,10 @@
 package io.millrace.log.segment;
 
-import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.segment.SparseIndex.Entry;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
@@ -61,27 +61,29 @@ record IndexFiles(LogStorage storage, String directory, long baseOffset) {
   }
 
   /** A copy of the entries that begins with the mark of aborted transactions. */
-static SparseIndex withAbortedMark(SparseIndex entries) {
-SparseIndex marked = new SparseIndex();
-marked.add(Entry.START);
-for (int i = 0; i < entries.size(); i++) {
-marked.add(entries.get(i));
-}
-return marked;
-}
+  static SparseIndex withAbortedMark(SparseIndex entries) {
+    SparseIndex marked = new SparseIndex();
+    marked.add(Entry.START);
+    for (int i = 0; i < entries.size(); i++) {
+      marked.add(entries.get(i));
+    }
+    return marked;
+  }
 
-/** Whether the index says that the segment has aborted transactions; false if it is unreadable. */
-boolean hasAbortedMark() throws TooManyOpenFilesException {
-try (LogFile file = storage.open(path(SegmentFiles.INDEX), false)) {
-return file.size() > OFFSET_BYTES && readFully(file, 0, OFFSET_BYTES).getLong() == 0;
-} catch (TooManyOpenFilesException e) {
-throw e;
-} catch (IOException e) {
-return false; // reading the whole index reports it
-}
-}
+  /**
+   * Whether the index says that the segment has aborted transactions; false if it is unreadable.
+   */
+  boolean hasAbortedMark() throws TooManyOpenFilesException {
+    try (LogFile file = storage.open(path(SegmentFiles.INDEX), false)) {
+      return file.size() > OFFSET_BYTES && readFully(file, 0, OFFSET_BYTES).getLong() == 0;
+    } catch (TooManyOpenFilesException e) {
+      throw e;
+    } catch (IOException e) {
+      return false; // reading the whole index reports it
+    }
+  }
 
-static byte[] encodeOffsets(SparseIndex entries) {
+  static byte[] encodeOffsets(SparseIndex entries) {
     ByteBuffer out = ByteBuffer.allocate(entries.size() * OFFSET_BYTES + CHECKSUM_BYTES);
     for (int i = 0; i < entries.size(); i++) {
       out.putInt(entries.get(i).relativeOffset()).putInt(entries.get(i).position());
@@ -136,9 +138,9 @@ static byte[] encodeOffsets(SparseIndex entries) {
         ByteBuffer times = readFully(timeFile, done * TIME_BYTES, piece * TIME_BYTES);
         while (offsets.hasRemaining()) {
           Entry entry = nextEntry(offsets, times);
-if (!entry.equals(Entry.START)) {
-index.add(entry);
-}
+          if (!entry.equals(Entry.START)) {
+            index.add(entry);
+          }
         }
       }
       ByteBuffer end = readFully(timeFile, count * TIME_BYTES, TIME_BYTES);

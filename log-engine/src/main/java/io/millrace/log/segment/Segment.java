@@ -720,9 +720,14 @@ public final class Segment {
     }
 
     byte[] transactions = aborted.encode();
-SparseIndex entries = transactions == null ? index.outline() : IndexFiles.withAbortedMark(index.outline());
-IndexBytes bytes = new IndexBytes(IndexFiles.encodeOffsets(entries), IndexFiles.encodeTimes(entries, stagedMaxTimestamp, (int) (nextOffset - baseOffset)), transactions);
-storedIndex = new SoftReference<>(index);
+    SparseIndex entries =
+        transactions == null ? index.outline() : IndexFiles.withAbortedMark(index.outline());
+    IndexBytes bytes =
+        new IndexBytes(
+            IndexFiles.encodeOffsets(entries),
+            IndexFiles.encodeTimes(entries, stagedMaxTimestamp, (int) (nextOffset - baseOffset)),
+            transactions);
+    storedIndex = new SoftReference<>(index);
     return bytes;
   }
 

@@ -125,8 +125,8 @@ public final class SegmentLoader {
     if (hasAborted || !indexed) {
       segment.aborted().mayExist(hasAborted);
     } else {
-segment.aborted().noneUnlessMarked();
-}
+      segment.aborted().noneUnlessMarked();
+    }
     return segment;
   }
 
@@ -157,7 +157,7 @@ segment.aborted().noneUnlessMarked();
               stored.relativeEnd() == 0 ? -1 : beginMs(file, nowMs));
       segment.continueAfterStop();
       if (hasAborted || files.hasAbortedMark()) {
-segment.aborted().mayExist(hasAborted);
+        segment.aborted().mayExist(hasAborted);
         segment.aborted().keep(segment.aborted().read());
       }
       return segment;

@@ -12,11 +12,12 @@ public final class Polling {
 
   /** Returns false if the time ran out. */
   public static boolean until(long seconds, BooleanSupplier condition) throws InterruptedException {
-return until(Duration.ofSeconds(seconds), condition);
-}
+    return until(Duration.ofSeconds(seconds), condition);
+  }
 
-/** Returns false if the time ran out. Tests the condition at least once. */
-public static boolean until(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+  /** Returns false if the time ran out. Tests the condition at least once. */
+  public static boolean until(Duration timeout, BooleanSupplier condition)
+      throws InterruptedException {
     long started = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - started > TimeUnit.NANOSECONDS.convert(timeout)) {

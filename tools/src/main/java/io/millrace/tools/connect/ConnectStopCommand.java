@@ -1,9 +1,9 @@
 package io.millrace.tools.connect;
 
-import io.millrace.tools.cli.Polling;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.Polling;
 import io.millrace.tools.node.NodeState;
 import java.io.IOException;
 import java.nio.file.Files;

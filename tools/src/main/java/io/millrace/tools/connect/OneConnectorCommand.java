@@ -1,11 +1,11 @@
 package io.millrace.tools.connect;
 
-import io.millrace.tools.cli.Polling;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.Polling;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;

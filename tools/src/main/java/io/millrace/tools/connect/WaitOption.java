@@ -1,6 +1,5 @@
 package io.millrace.tools.connect;
 
-import io.millrace.tools.cli.Polling;
 import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
@@ -10,6 +9,7 @@ import io.millrace.connect.api.Presets;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.Polling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

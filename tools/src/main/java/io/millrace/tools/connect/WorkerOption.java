@@ -1,12 +1,12 @@
 package io.millrace.tools.connect;
 
-import io.millrace.tools.cli.Polling;
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.NameKind;
+import io.millrace.tools.cli.Polling;
 import io.millrace.tools.input.TypedPaths;
 import io.millrace.tools.node.NodeState;
 import io.millrace.tools.output.ShellWord;

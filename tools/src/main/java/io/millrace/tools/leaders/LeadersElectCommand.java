@@ -1,7 +1,5 @@
 package io.millrace.tools.leaders;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -23,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -221,10 +221,11 @@ final class LeadersElectCommand implements Callable<Integer> {
   }
 
   private int elect(
-      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged) throws InterruptedException {
-Set<TopicPartition> asked = new LinkedHashSet<>(due.keySet());
-asked.removeIf(partition -> damaged.refusal(partition) != null);
-Map<TopicPartition, CompletableFuture<Boolean>> answers =
+      Admin admin, Map<TopicPartition, PartitionDescription> due, DamagedLastCopies damaged)
+      throws InterruptedException {
+    Set<TopicPartition> asked = new LinkedHashSet<>(due.keySet());
+    asked.removeIf(partition -> damaged.refusal(partition) != null);
+    Map<TopicPartition, CompletableFuture<Boolean>> answers =
         asked.isEmpty() ? Map.of() : admin.electLeaders(asked, kind.unclean);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs());
     int elected = 0;
@@ -246,10 +247,10 @@ Map<TopicPartition, CompletableFuture<Boolean>> answers =
         }
       } catch (MillraceException e) {
         failure = String.valueOf(e.getMessage());
-}
-if (failure != null) {
-failures.add(failure);
-}
+      }
+      if (failure != null) {
+        failures.add(failure);
+      }
       if (console.json()) {
         console.printJson(json(partition, failure));
       }
@@ -281,9 +282,9 @@ failures.add(failure);
     due.forEach(
         (partition, state) -> {
           String obstacle = damaged.refusal(partition);
-if (obstacle == null && !damaged.contains(partition)) {
-obstacle = obstacle(state);
-}
+          if (obstacle == null && !damaged.contains(partition)) {
+            obstacle = obstacle(state);
+          }
           if (obstacle == null) {
             changes.add("elect a leader of " + partition);
           } else {

@@ -46,29 +46,34 @@ class DamagedLastCopiesTest {
   }
 
   @Test
-void logThatIsUnreadableButNotDamaged_getsNoConsentToALoss(@TempDir Path directory) throws Exception {
-Path data = directory.resolve("data");
-try (var cluster = EmbeddedCluster.start(directory, 1, Map.of("log.dirs", data.toString()), NodeEnvironment.ofProcess())) {
-assertThat(run(cluster, "topics create orders --partitions 1").code()).isZero();
-assertThat(send(cluster)).isZero();
-cluster.stop(1);
-Path topicId = data.resolve("orders-0/partition.metadata");
-Files.delete(topicId);
-Files.createDirectory(topicId); // Even root cannot read a directory as a file.
-cluster.restart(List.of(1));
+  void logThatIsUnreadableButNotDamaged_getsNoConsentToALoss(@TempDir Path directory)
+      throws Exception {
+    Path data = directory.resolve("data");
+    try (var cluster =
+        EmbeddedCluster.start(
+            directory, 1, Map.of("log.dirs", data.toString()), NodeEnvironment.ofProcess())) {
+      assertThat(run(cluster, "topics create orders --partitions 1").code()).isZero();
+      assertThat(send(cluster)).isZero();
+      cluster.stop(1);
+      Path topicId = data.resolve("orders-0/partition.metadata");
+      Files.delete(topicId);
+      Files.createDirectory(topicId); // Even root cannot read a directory as a file.
+      cluster.restart(List.of(1));
 
-for (String option : List.of("--dry-run", "--yes")) {
-String elect = "leaders elect --unclean --timeout-ms 10000 " + option + " -b " + cluster.address(1);
-Await.eventually(() -> {
-Ended refused = CommandNode.execute(List.of(elect.split(" ")));
-assertThat(refused.err()).contains("cannot open orders-0, but has found no damage");
-assertThat(refused.code()).isOne();
-});
-}
-}
-}
+      for (String option : List.of("--dry-run", "--yes")) {
+        String elect =
+            "leaders elect --unclean --timeout-ms 10000 " + option + " -b " + cluster.address(1);
+        Await.eventually(
+            () -> {
+              Ended refused = CommandNode.execute(List.of(elect.split(" ")));
+              assertThat(refused.err()).contains("cannot open orders-0, but has found no damage");
+              assertThat(refused.code()).isOne();
+            });
+      }
+    }
+  }
 
-private static Ended run(EmbeddedCluster cluster, String command) {
+  private static Ended run(EmbeddedCluster cluster, String command) {
     return CommandNode.execute(
         List.of((command + " --timeout-ms 120000 -b " + cluster.address(1)).split(" ")));
   }

@@ -100,10 +100,10 @@ final class TransactionTable {
     long duration = open ? value.timeoutMs() : idExpirationMs;
     long age = turn.earliestMillis() - (open ? value.startedMs() : value.updatedMs());
     // The clock of the former coordinator may have been ahead or behind. A producer that still runs
-// gets the time to use its id again.
-long atLeast = open ? 0 : MIN_IDLE_MS;
-long left = Math.min(duration, Math.max(atLeast, duration - age));
-turn.timers().set(id, turn.nowMillis() + left);
+    // gets the time to use its id again.
+    long atLeast = open ? 0 : MIN_IDLE_MS;
+    long left = Math.min(duration, Math.max(atLeast, duration - age));
+    turn.timers().set(id, turn.nowMillis() + left);
   }
 
   /**

@@ -77,19 +77,21 @@ class TransactionBudgetTest {
   }
 
   @Test
-void idThatLooksExpiredToANewCoordinator_isKeptForAnHour() {
-long hourMs = 3_600_000;
-fixture.start();
-fixture.loop.advanceMillis(3 * hourMs);
-// A shorter expiration has the same effect as a slow clock of the former coordinator.
-fixture.config = new TransactionConfig(2 * hourMs, TransactionFixture.TIMEOUT, TransactionConfig.DEFAULT.maxPartitionBytes());
-fixture.failOver();
+  void idThatLooksExpiredToANewCoordinator_isKeptForAnHour() {
+    long hourMs = 3_600_000;
+    fixture.start();
+    fixture.loop.advanceMillis(3 * hourMs);
+    // A shorter expiration has the same effect as a slow clock of the former coordinator.
+    fixture.config =
+        new TransactionConfig(
+            2 * hourMs, TransactionFixture.TIMEOUT, TransactionConfig.DEFAULT.maxPartitionBytes());
+    fixture.failOver();
 
-fixture.loop.advanceMillis(hourMs - 1_000);
-assertThat(fixture.isKnown()).isTrue();
-fixture.loop.advanceMillis(2_000);
-assertThat(fixture.isKnown()).isFalse();
-}
+    fixture.loop.advanceMillis(hourMs - 1_000);
+    assertThat(fixture.isKnown()).isTrue();
+    fixture.loop.advanceMillis(2_000);
+    assertThat(fixture.isKnown()).isFalse();
+  }
 
   @Test
   void expiredId_leavesNothingBehind() {
