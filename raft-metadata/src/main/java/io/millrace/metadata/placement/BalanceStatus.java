@@ -1,0 +1,54 @@
+package io.millrace.metadata.placement;
+
+import io.millrace.api.Internal;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the active controller knows about the balance of the cluster.
+ *
+ * @param brokers the active brokers, by id
+ * @param leaderMoves the latest changes of preferred leaders, the newest first. They copy nothing,
+ *     so they never appear as reassignments
+ */
+@Internal
+public record BalanceStatus(
+    List<BrokerLoad> brokers, List<Stall> stalls, List<LeaderMove> leaderMoves) {
+
+  public static final BalanceStatus NONE = new BalanceStatus(List.of(), List.of(), List.of());
+
+  public BalanceStatus {
+    brokers = List.copyOf(brokers);
+    stalls = List.copyOf(stalls);
+    leaderMoves = List.copyOf(leaderMoves);
+  }
+
+  /**
+   * @param disk null if it is unknown
+   * @param bytesPerSecond the traffic of the partitions that the broker leads; null if unknown
+   */
+  public record BrokerLoad(int broker, @Nullable DiskUse disk, @Nullable Long bytesPerSecond) {}
+
+  /**
+   * A broker that is too full or too busy, and that no move helps.
+   *
+   * @param reason a sentence without a capital or a full stop
+   */
+  public record Stall(Cause cause, int broker, String reason) {}
+
+  /** Why no move helps. */
+  public enum Cause {
+    /** No broker in a suitable rack has room for a replica of the full broker. */
+    NO_ROOM,
+    /** One partition alone has more traffic than a broker's share. */
+    HOT_PARTITION,
+    /** The other replicas of the busy partitions are on busy brokers, or there are none. */
+    NO_OTHER_LEADER,
+    /** An operator has placed the partitions that would have to move. */
+    PINNED
+  }
+
+  /** A partition that has got another preferred leader. */
+  public record LeaderMove(
+      String topic, int partition, int from, int to, String reason, long wallMillis) {}
+}
