@@ -152,8 +152,29 @@ public final class DynamicBrokerConfigs {
       ConfigKey.bool(
           "auto.rebalance.enable",
           true,
-          "Moves a share of the partitions to a broker that joins the cluster. If you use a"
-              + " properties file, set it on the voters.");
+          "Moves replicas to new brokers and disks and away from full disks, restores their spread"
+              + " over racks, and balances leaders by traffic. If you use a properties file, set it"
+              + " on all nodes.");
+
+  @Internal
+  public static final ConfigKey<Integer> REBALANCE_DISK_PERCENT =
+      ConfigKey.integer(
+          "auto.rebalance.disk.percent",
+          80,
+          20,
+          100,
+          "Replicas leave a disk or a broker when logs take more than this percentage of the space"
+              + " that is available to them. If you use a properties file, set it on all nodes.");
+
+  @Internal
+  public static final ConfigKey<Integer> REBALANCE_WINDOW =
+      ConfigKey.integer(
+          "auto.rebalance.window.ms",
+          300_000,
+          1_000,
+          Integer.MAX_VALUE,
+          "Balancing averages the traffic over about this time. If you use a properties file, set"
+              + " it on all nodes.");
 
   public static final ConfigKey<Long> HEAL_AFTER =
       ConfigKey.bigInteger(
@@ -253,6 +274,8 @@ public final class DynamicBrokerConfigs {
           ConnectionKeys.OVERRIDES,
           ConnectionKeys.CREATION_RATE,
           PRODUCER_EXPIRATION_MS,
+          REBALANCE_DISK_PERCENT,
+          REBALANCE_WINDOW,
           REPLICA_FETCHERS,
           REPLICA_FETCH_BACKOFF,
           REPLICA_FETCH_MAX,
@@ -261,7 +284,13 @@ public final class DynamicBrokerConfigs {
 
   /** The active controller uses these for the whole cluster. */
   private static final Set<ConfigKey<?>> CLUSTER_WIDE =
-      Set.of(AUTO_REBALANCE, DELETE_GRACE, HEAL_AFTER, SLOW_DETECTION);
+      Set.of(
+          AUTO_REBALANCE,
+          DELETE_GRACE,
+          HEAL_AFTER,
+          REBALANCE_DISK_PERCENT,
+          REBALANCE_WINDOW,
+          SLOW_DETECTION);
 
   /** Defaults of topic configs that are not read again while the broker runs. */
   private static final Set<ConfigKey<?>> FIXED =

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import java.util.List;
 
 /**
@@ -71,6 +72,12 @@ public record DirectoryStatus(
   public boolean hasRoomAgain() {
     return full
         && usableBytes >= (space.reserveBytes() > 0 ? space.minimumBytes() : reserveBytes());
+  }
+
+  /** The space that a move from another directory must leave free. */
+  @Internal
+  public long floorForCopies() {
+    return Math.max(reserveBytes(), space.floorOf(DiskSpace.Use.MOVE));
   }
 
   /** The space that background work must leave free; see {@link #hasRoomAgain}. */

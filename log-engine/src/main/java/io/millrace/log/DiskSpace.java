@@ -4,6 +4,7 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * How much room a log directory has, and who may use that room. The last bytes of a disk are a
@@ -36,6 +37,10 @@ public final class DiskSpace {
   private static final int COPIES = 2;
 
   private final String directory;
+  private final String fileSystemId;
+  private final AtomicLong erasingBytes = new AtomicLong();
+  private volatile long measuredTotalBytes;
+  private volatile long measuredUsableBytes;
 
   private volatile long reserveBytes;
   private volatile long segmentLimit = Long.MAX_VALUE;
@@ -50,7 +55,33 @@ public final class DiskSpace {
 
   /** Starts without a reserve, and so refuses nothing until the first measurement. */
   public DiskSpace(String directory) {
+    this(directory, directory);
+  }
+
+  public DiskSpace(String directory, String fileSystemId) {
     this.directory = directory;
+    this.fileSystemId = fileSystemId;
+  }
+
+  /** Equal for directories that share their free space. */
+  public String fileSystemId() {
+    return fileSystemId;
+  }
+
+  /** The size of the deleted logs whose files are still on the disk. */
+  public long erasingBytes() {
+    return erasingBytes.get();
+  }
+
+  /** Changes {@link #erasingBytes}. Any thread. */
+  public void addErasing(long bytes) {
+    erasingBytes.addAndGet(bytes);
+  }
+
+  /** This directory as a place for a new log, as of the last measurement. */
+  public NewLogRule.Candidate asCandidate(int logs) {
+    return new NewLogRule.Candidate(
+        fileSystemId, measuredTotalBytes, measuredUsableBytes - reserveBytes, logs);
   }
 
   /** The path of the directory, for messages. */
@@ -164,6 +195,8 @@ public final class DiskSpace {
     long automatic = Math.min(MAX_AUTOMATIC_RESERVE, totalBytes / AUTOMATIC_RESERVES_PER_DISK);
     long reserve = setting < 0 ? automatic : Math.min(setting, totalBytes / 2);
     reserveBytes = reserve;
+    measuredTotalBytes = totalBytes;
+    measuredUsableBytes = usableBytes;
     fileLimit =
         reserve == 0 ? Long.MAX_VALUE : Math.max(MIN_FILE_LIMIT, totalBytes / MIN_FILES_PER_DISK);
     // Active segments should take at most a quarter of the disk, but not at the price of tiny

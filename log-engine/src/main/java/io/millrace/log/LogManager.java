@@ -29,10 +29,10 @@ public interface LogManager {
   Collection<PartitionLog> logs();
 
   /**
-   * The log of a partition, created, if it is missing, in the online directory with the fewest
-   * logs. A log that belongs to an earlier incarnation of the topic (another topic id) is set aside
-   * first, and a log of this topic id that was set aside is opened again. Touches the disk briefly;
-   * any thread.
+   * The log of a partition, created, if it is missing, in the online directory that {@link
+   * NewLogRule} chooses. A log that belongs to an earlier incarnation of the topic (another topic
+   * id) is set aside first, and a log of this topic id that was set aside is opened again. Touches
+   * the disk briefly; any thread.
    *
    * @param isNew whether the replica cannot have been here before. Otherwise no log is created
    *     while a directory is missing, because the records may be there
@@ -128,6 +128,20 @@ public interface LogManager {
   @Internal
   default void setAsideAsUnknown(TopicPartitionId id) {
     keep(id);
+  }
+
+  /**
+   * Stores that an operator has chosen the directory of a log or a copy. Blocks on the disk.
+   *
+   * @throws LogStorageException if the disk fails
+   */
+  @Internal
+  default void pin(PartitionLog log) {}
+
+  /** Whether balancing must leave a log in its directory; true if unknown. Blocks on the disk. */
+  @Internal
+  default boolean isPinned(PartitionLog log) {
+    return true;
   }
 
   /** The logs that are here, but could not be opened. */

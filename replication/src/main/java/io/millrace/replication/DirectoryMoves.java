@@ -6,7 +6,6 @@ import io.millrace.concurrent.TaskFailures;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.AppendResult;
 import io.millrace.log.DirectoryStatus;
-import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogManager;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +142,9 @@ final class DirectoryMoves {
   private final Map<TopicPartitionId, Move> moves = new LinkedHashMap<>();
   private @Nullable Move active;
 
+  /** The reasons of the moves that no operator has asked for. Any thread reads them. */
+  private final Map<TopicPartitionId, String> reasons = new ConcurrentHashMap<>();
+
   DirectoryMoves(ReplicaContext context, LogManager logs, EventLoop loop, Replicas replicas) {
     this.context = context;
     this.logs = logs;
@@ -170,8 +173,9 @@ final class DirectoryMoves {
   }
 
   /**
-   * Starts a move, which replaces an unfinished one of the same replica. A move to the replica's
-   * current directory only cancels the earlier one.
+   * Starts an operator's move, which replaces an unfinished one of the same replica. A move to the
+   * replica's current directory only cancels the earlier one. Once the replica is in the chosen
+   * directory, balancing leaves it there.
    */
   ErrorCode begin(ReplicatedPartition replica, @Nullable Target target) {
     assert loop.owns("begin");
@@ -181,7 +185,7 @@ final class DirectoryMoves {
     TopicPartitionId id = replica.id();
     Move earlier = moves.get(id);
     if (earlier != null && earlier.directory.equals(target.status.path())) {
-      return ErrorCode.NONE;
+      return pin(earlier.to);
     }
     if (!target.status.isOnline()
         || replica.log().isOffline()
@@ -195,7 +199,45 @@ final class DirectoryMoves {
     if (earlier != null) {
       giveUp(earlier, "another directory was chosen");
     }
-    return target.logs.contains(replica.log()) ? ErrorCode.NONE : createCopy(replica, target);
+    return target.logs.contains(replica.log())
+        ? pin(replica.log())
+        : createCopy(replica, target, null);
+  }
+
+  private ErrorCode pin(PartitionLog log) {
+    try {
+      logs.pin(log);
+    } catch (LogStorageException e) {
+      LOG.warn(
+          "cannot keep a replica in its log directory partition={} reason={}",
+          log.id(),
+          e.getMessage());
+      return ErrorCode.KAFKA_STORAGE_ERROR;
+    }
+    reasons.remove(log.id());
+    return ErrorCode.NONE;
+  }
+
+  boolean isIdle() {
+    return moves.isEmpty();
+  }
+
+  /** Starts a move of an intact replica to another directory, while no other move runs. */
+  ErrorCode beginAutomatic(ReplicatedPartition replica, DirectoryStatus target, String reason) {
+    assert loop.owns("beginAutomatic") && isIdle();
+    return createCopy(replica, new Target(target), reason);
+  }
+
+  /** Abandons a move that no operator has asked for, unless that move is about to end. */
+  void cancelAutomatic() {
+    if (active != null && !active.ending && reasons.containsKey(active.to.id())) {
+      giveUp(active, "balancing was turned off");
+    }
+  }
+
+  /** Empty unless balancing is moving this replica. Any thread. */
+  String reasonOf(TopicPartitionId id) {
+    return reasons.getOrDefault(id, "");
   }
 
   /** The broker does not have the replica any more. */
@@ -206,7 +248,11 @@ final class DirectoryMoves {
     }
   }
 
-  private ErrorCode createCopy(ReplicatedPartition replica, Target destination) {
+  /**
+   * @param reason null if an operator has asked for the move
+   */
+  private ErrorCode createCopy(
+      ReplicatedPartition replica, Target destination, @Nullable String reason) {
     DirectoryStatus target = destination.status;
     long needed = destination.incomingBytes + replica.log().sizeInBytes();
     if (!hasRoom(target, needed)) {
@@ -221,6 +267,12 @@ final class DirectoryMoves {
     }
     try {
       PartitionLog copy = logs.createCopy(replica.id(), target.path(), configOfCopy(replica));
+      if (reason != null) {
+        reasons.put(replica.id(), reason);
+      } else if (pin(copy) != ErrorCode.NONE) {
+        logs.deleteCopy(replica.id());
+        return ErrorCode.KAFKA_STORAGE_ERROR;
+      }
       moves.put(replica.id(), new Move(replica, target.path(), copy));
       destination.incomingBytes = needed;
     } catch (LogStorageException e) {
@@ -228,17 +280,17 @@ final class DirectoryMoves {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     LOG.info(
-        "moving a replica to another log directory partition={} path={}",
+        "moving a replica to another log directory partition={} path={} because={}",
         replica.id(),
-        target.path());
+        target.path(),
+        reason == null ? "a client asked for it" : reason);
     next();
     return ErrorCode.NONE;
   }
 
   /** A full disk would take all its replicas offline, so a copy leaves a reserve. */
   private static boolean hasRoom(DirectoryStatus target, long bytes) {
-    long floor = Math.max(target.reserveBytes(), target.space().floorOf(DiskSpace.Use.MOVE));
-    return target.usableBytes() < 0 || bytes <= target.usableBytes() - floor;
+    return target.usableBytes() < 0 || bytes <= target.usableBytes() - target.floorForCopies();
   }
 
   /** The copy must be on the disk before the log is deleted, whatever the topic says. */
@@ -579,7 +631,9 @@ final class DirectoryMoves {
   }
 
   private void forget(Move move) {
-    moves.remove(move.to.id(), move);
+    if (moves.remove(move.to.id(), move)) {
+      reasons.remove(move.to.id());
+    }
     if (active == move) {
       active = null;
     }

@@ -59,6 +59,7 @@ final class LeaderPartition implements PartitionRole {
   private final RecordDeletions deletions;
   private final TruncationGuard truncations;
   private final TransactionStarts transactionStarts;
+  private final TrafficMeter traffic;
 
   /** Replaced as a whole when the replicas change; network threads read it. */
   private volatile Map<Integer, ReplicaProgress> progress;
@@ -106,6 +107,7 @@ final class LeaderPartition implements PartitionRole {
         new RecordDeletions(log, tier, leaderEpoch, context, waiters, this::startsEverywhere);
     this.truncations = new TruncationGuard(log, logEnd, this::isClosed);
     this.transactionStarts = new TransactionStarts(this, log);
+    this.traffic = new TrafficMeter(log.id().topic(), context.clock().monotonicNanos());
     this.snapshot = snapshotOf(state.isr());
     trackReplicas(state);
     findRivals();
@@ -141,6 +143,11 @@ final class LeaderPartition implements PartitionRole {
   @Override
   public LeaderPartition asLeader() {
     return this;
+  }
+
+  /** Any thread. */
+  TrafficMeter traffic() {
+    return traffic;
   }
 
   /** Where the log ended when this epoch began. Any thread. */
@@ -352,6 +359,7 @@ final class LeaderPartition implements PartitionRole {
       CompletableFuture<ProduceResult> done) {
     appendedEnd = appended.lastOffset() + 1;
     waiters.appended(appendedEnd, bytes);
+    traffic.written(bytes);
     answerWhenSafe(
         acks,
         appendedEnd,

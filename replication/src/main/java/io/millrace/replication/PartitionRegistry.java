@@ -245,6 +245,24 @@ public final class PartitionRegistry implements ImageListener {
     return answer;
   }
 
+  /**
+   * Creates what moves replicas between the disks of this broker. The caller starts and stops it.
+   * Call before the first image.
+   *
+   * @param measuringLoop waits for the file systems
+   */
+  @Internal
+  public DirectoryBalancer newDirectoryBalancer(BrokerSettings settings, EventLoop measuringLoop) {
+    return new DirectoryBalancer(
+        context, logs, loop, states, directoryMoves, settings, measuringLoop);
+  }
+
+  /** Why balancing moves a replica to another directory; empty if it does not. */
+  @Internal
+  public String directoryMoveReason(TopicPartitionId id) {
+    return directoryMoves.reasonOf(id);
+  }
+
   /** All replicas of this broker; a view that changes. */
   public Collection<ReplicatedPartition> partitions() {
     return states.partitions();

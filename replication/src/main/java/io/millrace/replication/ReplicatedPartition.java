@@ -18,6 +18,7 @@ import io.millrace.replication.tier.PartitionTier;
 import io.millrace.replication.tier.TierStatus;
 import io.millrace.replication.tier.TieredReads;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -112,6 +113,20 @@ public final class ReplicatedPartition {
   @Internal
   public long lag() {
     return role.now() instanceof FollowerPartition follower ? follower.lag() : 0;
+  }
+
+  /**
+   * The bytes per second that clients have written and fetched since the last sample, or since this
+   * replica began to lead. One caller.
+   *
+   * @param minNanos positive; a shorter time gives no sample, and neither does a follower
+   */
+  @Internal
+  public OptionalLong sampleTraffic(long minNanos) {
+    LeaderPartition leader = role.now().asLeader();
+    return leader == null
+        ? OptionalLong.empty()
+        : leader.traffic().sample(context.clock().monotonicNanos(), minNanos);
   }
 
   /** The log, for its published offsets and its size; writes must go through this class. */
@@ -403,6 +418,9 @@ public final class ReplicatedPartition {
     ReadResult result =
         reads.read(
             leader, throttled ? request.atMost(context.leaderThrottle().bytesPerFetch()) : request);
+    if (!request.isFollower()) {
+      leader.traffic().read(result.records().sizeInBytes());
+    }
     if (throttled) {
       context.leaderThrottle().copied(result.records().sizeInBytes());
     }

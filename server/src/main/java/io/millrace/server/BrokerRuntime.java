@@ -6,6 +6,7 @@ import io.millrace.log.LogManager;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.replication.BrokerSettings;
+import io.millrace.replication.DirectoryBalancer;
 import io.millrace.replication.DiskRelief;
 import io.millrace.replication.LeadershipListener;
 import io.millrace.replication.PartitionRegistry;
@@ -84,6 +85,7 @@ final class BrokerRuntime {
   private final StorageKeeper storage;
   private final LogEndReporter logEnds;
   private final SizeReporter sizes;
+  private final DirectoryBalancer directoryBalancer;
   private final GuardedDispatcher dispatcher;
 
   private BrokerRuntime(
@@ -93,6 +95,7 @@ final class BrokerRuntime {
       BrokerDialer.Security security,
       MetadataClient metadata,
       TopicSettings settings,
+      BrokerSettings changeable,
       LogManager logs) {
     Loops loops = node.loops();
     SplittableRandom random = node.random();
@@ -178,7 +181,8 @@ final class BrokerRuntime {
             registry,
             report -> metadata.send(report, TimeUnit.SECONDS.toNanos(2)),
             timers);
-    this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
+    this.sizes = new SizeReporter(metadata, registry, logs, changeable, metadata::send, timers);
+    this.directoryBalancer = registry.newDirectoryBalancer(changeable, timers);
     var handlers =
         new Handlers(
             node,
@@ -233,7 +237,8 @@ final class BrokerRuntime {
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs = LogSetup.open(node, directories, settings, changeable, budgets);
-    return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
+    return new BrokerRuntime(
+        node, network, budgets, security, metadata, settings, changeable, logs);
   }
 
   LogManager logs() {
@@ -293,6 +298,7 @@ final class BrokerRuntime {
     storage.start();
     hanging.start();
     sizes.start();
+    directoryBalancer.start();
   }
 
   /** Whether every replica of the newest image has its log. */
@@ -320,6 +326,7 @@ final class BrokerRuntime {
     hanging.close();
     storage.close();
     sizes.stop();
+    directoryBalancer.stop();
     metadata.removeListener(registry);
     metadata.removeListener(logEnds);
     logEnds.close();

@@ -104,7 +104,10 @@ final class MetadataSetup {
                 .get(TopicConfigs.UNCLEAN_ELECTION),
             config.replication().placement().autoRebalance(),
             config.replication().placement().healAfter(),
-            ClusterIdConfig.of(config))
+            ClusterIdConfig.of(config),
+            new ControllerConfig.Balancing(
+                config.replication().placement().diskPercent(),
+                config.replication().placement().window()))
         .withDefaults(config.topics().partitions(), config.topics().replicationFactor());
   }
 

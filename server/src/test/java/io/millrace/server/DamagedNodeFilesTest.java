@@ -98,6 +98,7 @@ class DamagedNodeFilesTest {
           new Kind(Owner.OTHER, "snapshot.TERM_INDEX", RAFT + "sm/snapshot\\.\\d+_\\d+(\\.md5)?"),
           new Kind(Owner.OTHER, "00000000000000000000.removed", ".*/0+\\.removed"),
           new Kind(Owner.OTHER, "00000000000000000000.checkpoint", ".*/0+\\.checkpoint"),
+          new Kind(Owner.OTHER, "00000000000000000000.pinned", ".*/0+\\.pinned"),
           new Kind(Owner.OTHER, "OFFSET.pages", ".*/\\d+\\.pages"),
           new Kind(Owner.OTHER, "set-aside", ".*/set-aside"),
           new Kind(Owner.OTHER, "*.tmp", ".*\\.tmp"));

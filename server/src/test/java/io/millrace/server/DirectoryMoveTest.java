@@ -181,6 +181,47 @@ class DirectoryMoveTest {
     }
   }
 
+  @Test
+  void newFileSystem_takesItsShareOfASingleNode() throws Exception {
+    SmallDisk small = SmallDisk.mount(directory.resolve("a"), 80);
+    try {
+      String both = properties.getProperty("log.dirs");
+      properties.setProperty("log.dirs", small.path().toString());
+      properties.setProperty("auto.rebalance.window.ms", "1000");
+      int records = 150;
+      writeLargeRecordsAndStop(records);
+
+      properties.setProperty("log.dirs", both);
+      Node node = TestNodes.start(properties);
+      Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
+      try (Admin admin = Admin.create(client)) {
+        Await.awaitTrue(() -> pathOf(admin).equals(directory.resolve("b").toString()));
+        assertThat(read(client)).isEqualTo(numbers(records));
+      } finally {
+        TestNodes.await(node.kill());
+      }
+    } finally {
+      small.unmount();
+    }
+  }
+
+  private void writeLargeRecordsAndStop(int records) throws Exception {
+    Node node = TestNodes.start(properties);
+    Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
+    try (Admin admin = Admin.create(client);
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      for (int number : numbers(records)) {
+        producer
+            .send(new ProducerRecord<>("orders", "k".repeat(100_000), Integer.toString(number)))
+            .get();
+      }
+    } finally {
+      TestNodes.await(node.stop());
+    }
+  }
+
   private static void setRate(Admin admin, long bytesPerSecond) throws Exception {
     var rate =
         new ConfigEntry(

@@ -13,6 +13,7 @@ import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
+import io.millrace.log.NewLogRule;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ScrubStats;
 import io.millrace.log.SetAsideLog;
@@ -24,6 +25,7 @@ import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.storage.DiskFullException;
+import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
 import io.millrace.protocol.Uuid;
 import java.io.Closeable;
@@ -31,7 +33,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -400,14 +401,15 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   private PartitionLog create(TopicPartitionId id, LogConfig config) {
-    PartitionLog log =
-        directories.stream()
-            .map(Served::runtime)
-            .filter(DirectoryRuntime::isOnline)
-            .min(Comparator.comparingInt(runtime -> runtime.logs().size()))
-            .orElseThrow(() -> new LogStorageException("no log directory is online for " + id))
-            .catalog()
-            .create(id, config);
+    List<DirectoryRuntime> online =
+        directories.stream().map(Served::runtime).filter(DirectoryRuntime::isOnline).toList();
+    if (online.isEmpty()) {
+      throw new LogStorageException("no log directory is online for " + id);
+    }
+    int chosen =
+        NewLogRule.choose(
+            online.stream().map(one -> one.space().asCandidate(one.logs().size())).toList());
+    PartitionLog log = online.get(chosen).catalog().create(id, config);
     unopened.remove(id, LOST);
     return log;
   }
@@ -720,6 +722,34 @@ public final class DirectoryLogManager implements LogManager {
       }
     }
     throw new LogStorageException("log directory " + directory + " is not in service");
+  }
+
+  @Internal
+  @Override
+  public synchronized void pin(PartitionLog log) {
+    LogStorage storage = storageOf(log);
+    if (storage == null) {
+      throw new LogStorageException("log " + log.id() + " is not in service");
+    }
+    PinFile.create(storage, log.id());
+  }
+
+  @Internal
+  @Override
+  public boolean isPinned(PartitionLog log) {
+    LogStorage storage = storageOf(log);
+    return storage == null || PinFile.mayExist(storage, log.id());
+  }
+
+  /** Null unless the log or the copy is in service. */
+  private @Nullable LogStorage storageOf(PartitionLog log) {
+    for (Served served : directories) {
+      LogCatalog catalog = served.runtime().catalog();
+      if (catalog.log(log.id().directoryName()) == log || catalog.copy(log.id()) == log) {
+        return log.isOffline() ? null : served.directory().storage();
+      }
+    }
+    return null;
   }
 
   private @Nullable LogCatalog copyHolder(TopicPartitionId id) {

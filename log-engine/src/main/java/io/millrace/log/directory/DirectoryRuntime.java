@@ -164,7 +164,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
             clock,
             storage.describe(),
             catalog::logs);
-    this.space = new DiskSpace(storage.describe());
+    this.space = new DiskSpace(storage.describe(), storage.fileSystemId());
     LongSupplier reserve = config.reserveBytes();
     this.spaceWatch =
         reserve == null ? null : new SpaceWatch(directory, reserve, space, journal, this);

@@ -75,6 +75,8 @@ final class LogEraser {
           });
       return failure(log.id(), e);
     }
+    long bytes = log.sizeInBytes();
+    host.space().addErasing(bytes);
     LOG.info(
         "deleting log partition={} path={}", log.id(), path(DirectoryOpener.deletedName(log.id())));
     appendLoop.execute(
@@ -82,7 +84,7 @@ final class LogEraser {
           log.endWrites(); // a power cut can still bring the directory back
           log.dropTail();
           disk.runThen(() -> storage.syncDirectory(""), () -> done.complete(null));
-          disk.runLater(() -> closeAndRemove(log), delayMs);
+          disk.runLater(() -> closeAndRemove(log, bytes), delayMs);
         });
     return done;
   }
@@ -129,14 +131,20 @@ final class LogEraser {
     storage.rename(id.directoryName(), DirectoryOpener.deletedName(id));
   }
 
-  private void closeAndRemove(SegmentedLog log) throws IOException {
+  private void closeAndRemove(SegmentedLog log, long bytes) throws IOException {
     log.closeFiles();
     TopicPartitionId id = log.id();
     if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
-      removeRenamed(id);
+      removeCounted(id, bytes);
     } else {
-      shrinker.shrinkLog(DirectoryOpener.deletedName(id), () -> disk.run(() -> removeRenamed(id)));
+      shrinker.shrinkLog(
+          DirectoryOpener.deletedName(id), () -> disk.run(() -> removeCounted(id, bytes)));
     }
+  }
+
+  private void removeCounted(TopicPartitionId id, long bytes) throws IOException {
+    host.space().addErasing(-bytes);
+    removeRenamed(id);
   }
 
   private void removeRenamed(TopicPartitionId id) throws IOException {

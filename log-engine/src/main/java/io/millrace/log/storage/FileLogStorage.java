@@ -53,6 +53,7 @@ public final class FileLogStorage implements LogStorage {
   /** Without links, so that a link that changes cannot split a log between two directories. */
   private final Path root;
 
+  private final String fileSystemId;
   private final FlushTimer timer;
   private final Queue<WeakReference<FileChannel>> opened = new ConcurrentLinkedQueue<>();
   private final FileCache cache;
@@ -65,6 +66,12 @@ public final class FileLogStorage implements LogStorage {
     this.timer = timer;
     this.name = root.toAbsolutePath().toString();
     this.root = root.toRealPath();
+    this.fileSystemId = deviceOf(this.root);
+  }
+
+  private static String deviceOf(Path path) throws IOException {
+    boolean isUnix = path.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return String.valueOf(isUnix ? Files.getAttribute(path, "unix:dev") : path.getRoot());
   }
 
   /** Uses a directory, and creates it when it is missing. */
@@ -360,6 +367,12 @@ public final class FileLogStorage implements LogStorage {
     } catch (IOException e) {
       throw TooManyOpenFilesException.of(path.toString(), e);
     }
+  }
+
+  @Internal
+  @Override
+  public String fileSystemId() {
+    return fileSystemId;
   }
 
   @Override

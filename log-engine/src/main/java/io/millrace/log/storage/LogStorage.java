@@ -118,6 +118,12 @@ public interface LogStorage {
     }
   }
 
+  /** Equal for directories that share their free space. Does not ask the file system. */
+  @Internal
+  default String fileSystemId() {
+    return describe();
+  }
+
   /** The size of the file system, or {@link Long#MAX_VALUE} when unknown. */
   long totalBytes() throws IOException;
 

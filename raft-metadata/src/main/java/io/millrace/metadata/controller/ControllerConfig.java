@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.DecisionContext.TopicLimits;
@@ -16,11 +17,11 @@ import java.util.concurrent.TimeUnit;
  * @param maxPendingOperations more are rejected, and the client retries
  * @param uncleanLeaderElection whether topics that do not set {@code
  *     unclean.leader.election.enable} allow it while this node is the active controller
- * @param autoRebalance whether a broker that joins gets its share of the partitions, unless the
- *     metadata say otherwise
+ * @param autoRebalance whether the cluster balances itself, unless the metadata say otherwise
  * @param healAfter how long a broker may be down before its replicas are rebuilt on others, unless
  *     the metadata say otherwise; zero for no limit
  * @param newClusterId the id of a cluster that has none yet; empty for a random one
+ * @param balancing applies unless the metadata say otherwise
  */
 public record ControllerConfig(
     Sessions sessions,
@@ -30,7 +31,17 @@ public record ControllerConfig(
     boolean uncleanLeaderElection,
     boolean autoRebalance,
     Duration healAfter,
-    String newClusterId) {
+    String newClusterId,
+    @Internal Balancing balancing) {
+
+  /**
+   * @param diskPercent replicas leave a broker whose disks are fuller than this
+   * @param window the time over which traffic is averaged
+   */
+  @Internal
+  public record Balancing(int diskPercent, Duration window) {
+    public static final Balancing DEFAULTS = new Balancing(80, Duration.ofMinutes(5));
+  }
 
   /**
    * @param timeout time without a heartbeat after which a broker is fenced
@@ -69,6 +80,28 @@ public record ControllerConfig(
     }
   }
 
+  /** With the default thresholds for balancing. */
+  public ControllerConfig(
+      Sessions sessions,
+      Duration rebalanceInterval,
+      TopicLimits topicLimits,
+      int maxPendingOperations,
+      boolean uncleanLeaderElection,
+      boolean autoRebalance,
+      Duration healAfter,
+      String newClusterId) {
+    this(
+        sessions,
+        rebalanceInterval,
+        topicLimits,
+        maxPendingOperations,
+        uncleanLeaderElection,
+        autoRebalance,
+        healAfter,
+        newClusterId,
+        Balancing.DEFAULTS);
+  }
+
   /** With a random id for a new cluster. */
   public ControllerConfig(
       Sessions sessions,
@@ -94,6 +127,19 @@ public record ControllerConfig(
     return set == null ? autoRebalance : Boolean.parseBoolean(set.trim());
   }
 
+  int diskPercent(MetadataImage image) {
+    String set =
+        image.configs().get(ConfigResource.BROKER_DEFAULT, MetadataImage.REBALANCE_DISK_PERCENT);
+    return set == null ? balancing.diskPercent() : Integer.parseInt(set.trim());
+  }
+
+  long windowNanos(MetadataImage image) {
+    String set = image.configs().get(ConfigResource.BROKER_DEFAULT, MetadataImage.REBALANCE_WINDOW);
+    return set == null
+        ? balancing.window().toNanos()
+        : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(set.trim()));
+  }
+
   long healAfterNanos(MetadataImage image) {
     String set = image.configs().get(ConfigResource.BROKER_DEFAULT, MetadataImage.HEAL_AFTER);
     return set == null
@@ -114,6 +160,7 @@ public record ControllerConfig(
         uncleanLeaderElection,
         autoRebalance,
         healAfter,
-        newClusterId);
+        newClusterId,
+        balancing);
   }
 }

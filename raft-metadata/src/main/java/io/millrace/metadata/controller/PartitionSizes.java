@@ -2,9 +2,13 @@ package io.millrace.metadata.controller;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.AutomaticMoves;
 import io.millrace.metadata.placement.AutomaticMoves.Copy;
+import io.millrace.metadata.placement.DiskUse;
+import io.millrace.metadata.placement.Measurements;
 import io.millrace.metadata.request.ReportSizes;
 import io.millrace.protocol.Uuid;
 import java.util.Collections;
@@ -12,16 +16,41 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The last reported sizes of partitions, and the free space of brokers. A new controller has none
- * until brokers report them.
+ * The last reported sizes and traffic of partitions, and the disks of brokers. A new controller has
+ * none until brokers report them.
  */
 @ConfinedTo("the controller loop")
 final class PartitionSizes {
 
-  private final Map<Uuid, Map<Integer, Long>> bytes = new HashMap<>();
-  private final Set<Integer> reporters = new HashSet<>();
+  /** A broker's last report stays valid although the next two are lost. */
+  private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(35);
+
+  private static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * The last report of a broker.
+   *
+   * @param sinceNanos when its unbroken series of reports in this epoch began
+   */
+  private record Reporter(
+      long epoch, long sinceNanos, long lastNanos, @Nullable DiskUse disks, boolean hasTraffic) {
+    boolean isRecent(long nowNanos) {
+      return nowNanos - lastNanos <= MAX_AGE_NANOS;
+    }
+  }
+
+  private final PartitionNumbers bytes = new PartitionNumbers();
+  private final TrafficAverages traffic = new TrafficAverages();
+  private final Map<Integer, Reporter> reporters = new HashMap<>();
+
+  /** The brokers as of the last report or snapshot. */
+  private ClusterImage cluster = MetadataImage.EMPTY.cluster();
+
+  private @Nullable Long prunedNanos;
 
   /** The reported space, minus the partitions that are being copied to the broker. */
   private final Map<Integer, Long> room = new HashMap<>();
@@ -32,17 +61,55 @@ final class PartitionSizes {
   void clear() {
     copying.clear();
     bytes.clear();
+    traffic.clear();
     reporters.clear();
     room.clear();
   }
 
-  void take(ReportSizes report, MetadataImage image) {
-    reporters.add(report.brokerId());
+  void take(ReportSizes report, MetadataImage image, long nowNanos, long windowNanos) {
+    cluster = image.cluster();
+    if (!isCurrent(report.brokerId(), report.brokerEpoch())) {
+      return;
+    }
+    noteReporter(report, nowNanos);
     report
         .bytes()
         .forEach(
-            (topic, sizes) -> bytes.computeIfAbsent(topic, id -> new HashMap<>()).putAll(sizes));
-    bytes.keySet().removeIf(id -> image.topics().topic(id) == null);
+            (id, sizes) -> {
+              TopicImage topic = image.topics().topic(id);
+              if (topic != null) {
+                sizes.forEach((partition, size) -> bytes.set(topic, partition, size));
+              }
+            });
+    if (report.traffic() != null) {
+      traffic.take(report.brokerId(), report.traffic(), image, nowNanos, windowNanos);
+    }
+    if (prunedNanos == null || nowNanos - prunedNanos >= PRUNE_NANOS) {
+      prunedNanos = nowNanos;
+      bytes.forgetDeletedTopics(image);
+      traffic.forgetDeletedTopics(image);
+    }
+    noteRoom(report, image);
+  }
+
+  private boolean isCurrent(int broker, long epoch) {
+    BrokerImage registered = cluster.broker(broker);
+    return registered != null && registered.epoch() == epoch;
+  }
+
+  private void noteReporter(ReportSizes report, long nowNanos) {
+    Reporter last = reporters.get(report.brokerId());
+    long since =
+        last != null && last.epoch == report.brokerEpoch() && last.isRecent(nowNanos)
+            ? last.sinceNanos
+            : nowNanos;
+    reporters.put(
+        report.brokerId(),
+        new Reporter(
+            report.brokerEpoch(), since, nowNanos, report.disks(), report.traffic() != null));
+  }
+
+  private void noteRoom(ReportSizes report, MetadataImage image) {
     room.compute(report.brokerId(), (id, former) -> report.room());
     copying.remove(report.brokerId());
     // In full, because we do not know how much of them is on the disk already.
@@ -52,6 +119,44 @@ final class PartitionSizes {
         reserve(copy.broker(), of(copy.topic(), copy.partition()));
       }
     }
+  }
+
+  /** Copies two numbers for each partition. */
+  Measurements snapshot(MetadataImage image, long nowNanos, long windowNanos) {
+    cluster = image.cluster();
+    Set<Integer> trafficKnown = new HashSet<>();
+    recentReporters(nowNanos)
+        .forEach(
+            (id, reporter) -> {
+              if (reporter.hasTraffic && reporter.lastNanos - reporter.sinceNanos >= windowNanos) {
+                trafficKnown.add(id);
+              }
+            });
+    return new Measurements(bytes.snapshot(), traffic.snapshot(), disks(nowNanos), trafficKnown);
+  }
+
+  /** The disks of the brokers that have reported them recently. */
+  Map<Integer, DiskUse> disks(long nowNanos) {
+    Map<Integer, DiskUse> disks = new HashMap<>();
+    recentReporters(nowNanos)
+        .forEach(
+            (id, reporter) -> {
+              if (reporter.disks != null) {
+                disks.put(id, reporter.disks);
+              }
+            });
+    return disks;
+  }
+
+  private Map<Integer, Reporter> recentReporters(long nowNanos) {
+    Map<Integer, Reporter> recent = new HashMap<>();
+    reporters.forEach(
+        (id, reporter) -> {
+          if (reporter.isRecent(nowNanos) && isCurrent(id, reporter.epoch)) {
+            recent.put(id, reporter);
+          }
+        });
+    return recent;
   }
 
   /** How many bytes a broker can receive, for those that have reported it. */
@@ -66,10 +171,7 @@ final class PartitionSizes {
 
   /** Whether some partition would not fit on a broker. */
   boolean isTight(int broker) {
-    long free = room.getOrDefault(broker, Long.MAX_VALUE);
-    return bytes.values().stream()
-        .flatMap(topic -> topic.values().stream())
-        .anyMatch(size -> size > free);
+    return bytes.anyExceeds(room.getOrDefault(broker, Long.MAX_VALUE));
   }
 
   /** Records that a broker will receive this many bytes. */
@@ -80,7 +182,7 @@ final class PartitionSizes {
   /** Whether every active broker has reported. */
   boolean isComplete(MetadataImage image) {
     for (BrokerImage broker : image.cluster().brokers().values()) {
-      if (broker.isActive() && !reporters.contains(broker.id())) {
+      if (broker.isActive() && !reporters.containsKey(broker.id())) {
         return false;
       }
     }
@@ -89,6 +191,6 @@ final class PartitionSizes {
 
   /** The size of a replica; 0 if it is unknown. */
   long of(Uuid topic, int partition) {
-    return bytes.getOrDefault(topic, Map.of()).getOrDefault(partition, 0L);
+    return bytes.get(topic, partition);
   }
 }

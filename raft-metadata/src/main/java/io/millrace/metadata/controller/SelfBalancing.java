@@ -122,7 +122,7 @@ final class SelfBalancing {
 
   /** Records the reported sizes. */
   void take(ReportSizes report, MetadataImage image) {
-    sizes.take(report, image);
+    sizes.take(report, image, clock.monotonicNanos(), config.windowNanos(image));
     plannedRevision = -1; // more may fit now
   }
 

@@ -85,8 +85,14 @@ public record MetadataImage(
   /** Config of a broker whose replicas the controller moves to others. */
   public static final String DRAIN = "broker.drain.enable";
 
-  /** Whether brokers that join get their share of the partitions. */
+  /** Whether the cluster balances itself. */
   public static final String AUTO_REBALANCE = "auto.rebalance.enable";
+
+  /** How full the disks of a broker may be before replicas leave. */
+  @Internal public static final String REBALANCE_DISK_PERCENT = "auto.rebalance.disk.percent";
+
+  /** The time over which traffic is averaged. */
+  @Internal public static final String REBALANCE_WINDOW = "auto.rebalance.window.ms";
 
   /** How long a broker may be down before its replicas are rebuilt on others; 0 for no limit. */
   public static final String HEAL_AFTER = "replica.heal.after.ms";

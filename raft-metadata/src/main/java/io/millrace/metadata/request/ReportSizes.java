@@ -1,25 +1,57 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.placement.DiskUse;
 import io.millrace.protocol.Uuid;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker tells the active controller its free space and the sizes of the partitions that it
- * leads. The controller uses the sizes for the moves that it begins, and does not store them.
+ * A broker tells the active controller the use of its disks, and the sizes and the traffic of the
+ * partitions that it leads. The controller balances by these, and keeps them only in memory.
  *
  * @param brokerEpoch the epoch of its registration
  * @param bytes the size of a replica, by topic id and partition
  * @param room how many bytes of new replicas it can take; negative if it is too full already; null
  *     if unknown
+ * @param disks the sum of its online disks; null if unknown
+ * @param traffic null from a broker that runs 1.2.0 or older
  */
 public record ReportSizes(
-    int brokerId, long brokerEpoch, Map<Uuid, Map<Integer, Long>> bytes, @Nullable Long room)
+    int brokerId,
+    long brokerEpoch,
+    Map<Uuid, Map<Integer, Long>> bytes,
+    @Nullable Long room,
+    @Internal @Nullable DiskUse disks,
+    @Internal @Nullable Traffic traffic)
     implements ControllerRequest<Result> {
+
+  /**
+   * What clients have written and read since the broker's last report.
+   *
+   * @param periodMs the usual time between two reports
+   * @param bytesPerSecond by topic id and partition; without those that the broker has only just
+   *     begun to lead
+   */
+  @Internal
+  public record Traffic(long periodMs, Map<Uuid, Map<Integer, Long>> bytesPerSecond) {
+    public Traffic {
+      if (periodMs <= 0) {
+        throw new IllegalArgumentException("periodMs must be positive, but is " + periodMs);
+      }
+      bytesPerSecond = Map.copyOf(bytesPerSecond);
+    }
+  }
 
   public ReportSizes {
     bytes = Map.copyOf(bytes);
+  }
+
+  /** A report as 1.2.0 sends it. */
+  public ReportSizes(
+      int brokerId, long brokerEpoch, Map<Uuid, Map<Integer, Long>> bytes, @Nullable Long room) {
+    this(brokerId, brokerEpoch, bytes, room, null, null);
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
+import io.millrace.metadata.placement.DiskUse;
 import io.millrace.metadata.placement.LogExtent;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.ErrorCode;
@@ -97,6 +98,15 @@ class OperationsTest {
             ERROR),
         new Example<>(new ReportMarks(1, 2, Map.of(ID, 1L << 40)), ERROR),
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
+        new Example<>(
+            new ReportSizes(
+                1,
+                2,
+                Map.of(),
+                null,
+                new DiskUse(3, 1L << 40),
+                new ReportSizes.Traffic(4, Map.of(ID, Map.of(0, 5L)))),
+            ERROR),
         new Example<>(
             new ReportStorage(1, 2, new BrokerStorage(true, 1, Map.of(ID, List.of(0, 7)))), ERROR),
         new Example<>(
@@ -314,6 +324,22 @@ class OperationsTest {
 
     assertThat(RecordCodec.decode(Old.class, RecordCodec.encode(written)))
         .isEqualTo(new Old(1, "x"));
+  }
+
+  record ReleasedSizes(
+      int brokerId, long brokerEpoch, Map<Uuid, Map<Integer, Long>> bytes, @Nullable Long room) {}
+
+  @Test
+  void reportOfSizes_isUnderstoodBetweenVersions() {
+    var bytes = Map.of(ID, Map.of(0, 5L));
+    var released = new ReleasedSizes(1, 2, bytes, 3L);
+    var current =
+        new ReportSizes(1, 2, bytes, 3L, new DiskUse(4, 5), new ReportSizes.Traffic(6, bytes));
+
+    assertThat(RecordCodec.decode(ReleasedSizes.class, RecordCodec.encode(current)))
+        .isEqualTo(released);
+    assertThat(RecordCodec.decode(ReportSizes.class, RecordCodec.encode(released)))
+        .isEqualTo(new ReportSizes(1, 2, bytes, 3L));
   }
 
   /** Nodes of different versions must agree on the bytes. */

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import java.time.Duration;
@@ -23,7 +24,20 @@ public record ReplicationConfig(
   public record Leadership(Duration rebalanceInterval, boolean controlledShutdown) {}
 
   /** When replicas move to other brokers automatically. */
-  public record Placement(boolean autoRebalance, Duration healAfter) {}
+  public record Placement(
+      boolean autoRebalance,
+      Duration healAfter,
+      @Internal int diskPercent,
+      @Internal Duration window) {
+    /** With the default thresholds for balancing. */
+    public Placement(boolean autoRebalance, Duration healAfter) {
+      this(
+          autoRebalance,
+          healAfter,
+          DynamicBrokerConfigs.REBALANCE_DISK_PERCENT.defaultValue(),
+          Duration.ofMillis(DynamicBrokerConfigs.REBALANCE_WINDOW.defaultValue()));
+    }
+  }
 
   static final ConfigKey<Long> LAG_TIME =
       ConfigKey.bigInteger(
@@ -87,6 +101,8 @@ public record ReplicationConfig(
         REBALANCE_CHECK,
         CONTROLLED_SHUTDOWN,
         DynamicBrokerConfigs.AUTO_REBALANCE,
+        DynamicBrokerConfigs.REBALANCE_DISK_PERCENT,
+        DynamicBrokerConfigs.REBALANCE_WINDOW,
         DynamicBrokerConfigs.SLOW_DETECTION,
         DynamicBrokerConfigs.CLOCK_HOLD,
         DynamicBrokerConfigs.HEAL_AFTER);
@@ -116,6 +132,8 @@ public record ReplicationConfig(
             values.get(CONTROLLED_SHUTDOWN)),
         new Placement(
             values.get(DynamicBrokerConfigs.AUTO_REBALANCE),
-            Duration.ofMillis(values.get(DynamicBrokerConfigs.HEAL_AFTER))));
+            Duration.ofMillis(values.get(DynamicBrokerConfigs.HEAL_AFTER)),
+            values.get(DynamicBrokerConfigs.REBALANCE_DISK_PERCENT),
+            Duration.ofMillis(values.get(DynamicBrokerConfigs.REBALANCE_WINDOW))));
   }
 }

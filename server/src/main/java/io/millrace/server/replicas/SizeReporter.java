@@ -3,32 +3,44 @@ package io.millrace.server.replicas;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskSpace;
+import io.millrace.log.LogDisk;
 import io.millrace.log.LogManager;
+import io.millrace.log.NewLogRule;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.placement.DiskUse;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.ReportSizes;
 import io.millrace.protocol.Uuid;
+import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicatedPartition;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically reports the sizes of the partitions that this broker leads to the controller, and
- * its free space. So the cluster also balances by size, and does not fill a disk. A lost report is
- * replaced by the next one.
+ * Periodically tells the controller the use of this broker's disks, and the sizes and the traffic
+ * of the partitions that it leads. A lost report is replaced by the next one.
  */
 @Internal
 public final class SizeReporter {
   private static final Logger LOG = LoggerFactory.getLogger(SizeReporter.class);
-  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_PERIOD_MS = 10_000;
+  private static final long MAX_TICK_MS = 1_000;
 
   /** Moves leave 1/FREE_SHARE of a disk free. */
   private static final int FREE_SHARE = 10;
@@ -36,23 +48,33 @@ public final class SizeReporter {
   /** The controller gives a broker fewer new replicas than this at a time. */
   private static final int REPLICAS_AT_A_TIME = 20;
 
-  private final int nodeId;
+  /** Sends a report to the active controller. */
+  public interface Sender {
+    CompletableFuture<?> send(ReportSizes report, long timeoutNanos);
+  }
+
   private final LogManager logs;
   private final MetadataClient metadata;
   private final PartitionRegistry registry;
   private final EventLoop loop;
+  private final BrokerSettings settings;
+  private final Sender sender;
+  private long sinceReportMs = MAX_PERIOD_MS;
+  private boolean wasAlone;
   private volatile boolean stopped;
 
   /**
    * @param loop runs the reports
    */
   public SizeReporter(
-      int nodeId,
       MetadataClient metadata,
       PartitionRegistry registry,
       LogManager logs,
+      BrokerSettings settings,
+      Sender sender,
       EventLoop loop) {
-    this.nodeId = nodeId;
+    this.settings = settings;
+    this.sender = sender;
     this.metadata = metadata;
     this.registry = registry;
     this.logs = logs;
@@ -61,7 +83,8 @@ public final class SizeReporter {
 
   /** Starts reporting. Any thread. */
   public void start() {
-    loop.schedule(this::report, INTERVAL_NANOS / 10);
+    long tickMs = Math.min(MAX_TICK_MS, periodMs());
+    loop.schedule(() -> tick(tickMs), TimeUnit.MILLISECONDS.toNanos(tickMs));
   }
 
   /** Stops reporting. Any thread. */
@@ -69,18 +92,33 @@ public final class SizeReporter {
     stopped = true;
   }
 
-  private void report() {
+  private long periodMs() {
+    return Math.min(MAX_PERIOD_MS, settings.get(DynamicBrokerConfigs.REBALANCE_WINDOW) / 2);
+  }
+
+  private void tick(long elapsedMs) {
     if (stopped) {
       return;
     }
+    start();
+    sinceReportMs += elapsedMs;
     long epoch = metadata.brokerEpoch();
-    if (epoch < 0 || metadata.image().cluster().brokers().size() < 2) {
-      start(); // soon, because a broker that joins gets no partitions without the reports
-      return;
+    boolean isAlone = metadata.image().cluster().brokers().size() < 2;
+    // A second broker is about to get its share, which should follow the newest sizes.
+    if (epoch >= 0 && (sinceReportMs >= periodMs() || (wasAlone && !isAlone))) {
+      sinceReportMs = 0;
+      wasAlone = isAlone;
+      report(epoch);
     }
-    loop.schedule(this::report, INTERVAL_NANOS);
-    metadata
-        .send(new ReportSizes(nodeId, epoch, sizes(), room(logs.directories())), INTERVAL_NANOS / 2)
+  }
+
+  private void report(long epoch) {
+    List<DirectoryStatus> directories = logs.directories();
+    var report =
+        new ReportSizes(
+            registry.nodeId(), epoch, sizes(), room(directories), use(directories), traffic());
+    sender
+        .send(report, TimeUnit.MILLISECONDS.toNanos(MAX_PERIOD_MS / 2))
         .whenComplete(
             (answer, failure) -> {
               if (failure != null) {
@@ -90,23 +128,40 @@ public final class SizeReporter {
         .exceptionally(TaskFailures::reportIfBug);
   }
 
-  /**
-   * The least room of the directories that may get the next replicas, which are those with the
-   * fewest logs. Null if it is unknown.
-   */
+  /** Null if no disk tells its size. */
+  static @Nullable DiskUse use(List<DirectoryStatus> directories) {
+    List<LogDisk> disks = LogDisk.of(directories);
+    return disks.isEmpty()
+        ? null
+        : new DiskUse(
+            disks.stream().mapToLong(LogDisk::logBytes).sum(),
+            disks.stream().mapToLong(LogDisk::freeBytes).sum());
+  }
+
+  /** The least room of the directories that get the next replicas. Null if it is unknown. */
   static @Nullable Long room(List<DirectoryStatus> directories) {
     List<DirectoryStatus> online = directories.stream().filter(DirectoryStatus::isOnline).toList();
-    int fewest = online.stream().mapToInt(one -> one.logs().size()).min().orElse(0);
-    return online.stream()
-        .filter(one -> one.usableBytes() >= 0 && one.logs().size() < fewest + REPLICAS_AT_A_TIME)
-        .map(
-            one ->
-                room(
-                    one.totalBytes(),
-                    one.usableBytes(),
-                    one.logs().stream().mapToLong(PartitionLog::sizeInBytes).sum()))
+    List<NewLogRule.Candidate> candidates = new ArrayList<>();
+    online.forEach(one -> candidates.add(one.space().asCandidate(one.logs().size())));
+    Set<Integer> chosen = new HashSet<>();
+    for (int i = 0; i < REPLICAS_AT_A_TIME && !online.isEmpty(); i++) {
+      int next = NewLogRule.choose(candidates);
+      candidates.set(next, candidates.get(next).withAnotherLog());
+      chosen.add(next);
+    }
+    return chosen.stream()
+        .map(online::get)
+        .filter(one -> one.usableBytes() >= 0)
+        .map(SizeReporter::roomOf)
         .min(Long::compare)
         .orElse(null);
+  }
+
+  private static long roomOf(DirectoryStatus directory) {
+    long inLogs = directory.logs().stream().mapToLong(PartitionLog::sizeInBytes).sum();
+    return Math.min(
+        room(directory.totalBytes(), directory.usableBytes(), inLogs),
+        directory.usableBytes() - directory.space().floorOf(DiskSpace.Use.MOVE));
   }
 
   /**
@@ -118,15 +173,29 @@ public final class SizeReporter {
   }
 
   private Map<Uuid, Map<Integer, Long>> sizes() {
-    Map<Uuid, Map<Integer, Long>> sizes = new HashMap<>();
+    return ofLeaders(leader -> OptionalLong.of(LogDisk.neededBytes(leader.log())));
+  }
+
+  private ReportSizes.Traffic traffic() {
+    long periodMs = periodMs();
+    // Clients need a moment to find a new leader, so a shorter sample would be too low.
+    long minNanos = TimeUnit.MILLISECONDS.toNanos(periodMs / 2);
+    return new ReportSizes.Traffic(periodMs, ofLeaders(leader -> leader.sampleTraffic(minNanos)));
+  }
+
+  private Map<Uuid, Map<Integer, Long>> ofLeaders(
+      Function<ReplicatedPartition, OptionalLong> measure) {
+    Map<Uuid, Map<Integer, Long>> numbers = new HashMap<>();
     for (ReplicatedPartition partition : registry.partitions()) {
-      if (partition.role().isLeader()) {
+      OptionalLong number =
+          partition.role().isLeader() ? measure.apply(partition) : OptionalLong.empty();
+      if (number.isPresent()) {
         TopicPartitionId id = partition.id();
-        sizes
+        numbers
             .computeIfAbsent(id.topicId(), topic -> new HashMap<>())
-            .put(id.partition(), partition.log().sizeInBytes());
+            .put(id.partition(), number.getAsLong());
       }
     }
-    return sizes;
+    return numbers;
   }
 }

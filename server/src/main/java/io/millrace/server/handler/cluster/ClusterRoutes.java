@@ -60,7 +60,7 @@ public final class ClusterRoutes {
         Route.of(
             ApiKey.DESCRIBE_LOG_DIRS,
             DescribeLogDirsRequest.class,
-            new DescribeLogDirsHandler(logs, () -> metadata.image().isCordoned(nodeId))));
+            new DescribeLogDirsHandler(logs, replicas, () -> metadata.image().isCordoned(nodeId))));
     routes.add(
         Route.of(
             ApiKey.ALTER_REPLICA_LOG_DIRS,

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse.DescribeLogDirsPartition;
 import io.millrace.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import io.millrace.protocol.message.DescribeLogDirsResponse.DescribeLogDirsTopic;
+import io.millrace.replication.PartitionRegistry;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -34,14 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequest> {
 
   private final LogManager logs;
+  private final PartitionRegistry replicas;
   private final BooleanSupplier cordoned;
   private final Executor disks = new IdleThreadExecutor("log-dirs");
 
   /**
    * @param cordoned whether this node gets no new replicas
    */
-  DescribeLogDirsHandler(LogManager logs, BooleanSupplier cordoned) {
+  DescribeLogDirsHandler(LogManager logs, PartitionRegistry replicas, BooleanSupplier cordoned) {
     this.logs = logs;
+    this.replicas = replicas;
     this.cordoned = cordoned;
   }
 
@@ -98,7 +101,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
     return topics;
   }
 
-  private static void add(
+  private void add(
       Map<String, List<DescribeLogDirsPartition>> byTopic,
       @Nullable Map<String, Set<Integer>> wanted,
       PartitionLog log,
@@ -114,6 +117,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
                   .partitionSize(log.sizeInBytes())
                   .offsetLag(Math.max(0, lag))
                   .isFutureKey(isCopy)
+                  .moveReason(isCopy ? replicas.directoryMoveReason(log.id()) : "")
                   .build());
     }
   }
