@@ -29,6 +29,11 @@ final class ReferencePages {
   private ReferencePages() {}
 
   static String configuration() {
+    List<String> topicDefaults =
+        TopicConfigs.all().stream()
+            .map(ReferencePages::nodeKeyName)
+            .filter(name -> !name.isEmpty())
+            .toList();
     return """
         # Config keys
 
@@ -37,9 +42,13 @@ final class ReferencePages {
         These are the keys of [nodes](#nodes), [running brokers](#running-brokers), [topics](#topics), [groups](#groups) and
         [client metrics](#client-metrics). [Configuration](../configuration.md) explains how to set them.
 
+        Numbers are whole unless their range has a decimal point. If a key also has a range that is *used*, a value outside
+        that range counts as the nearest end of the range.
+
         ## Nodes
 
-        Set these in a node's file. A change needs a restart, unless the description says otherwise.
+        Set these in a node's file. A change needs a restart, unless the description says otherwise. The keys that set
+        defaults for topics, such as `log.retention.ms`, are listed under [topics](#topics).
 
         %s
         ## Running brokers
@@ -49,14 +58,19 @@ final class ReferencePages {
         %s
         ## Topics
 
-        Set these with `millrace configs alter --topic NAME`.
+        Set these with `millrace configs alter --topic NAME`. A *node key* sets the default for all topics, and allows the same
+        values. Node keys can be changed at run time, except for %s.
 
+        | key | node key | default | allowed | description |
+        |---|---|---|---|---|
+        %s
         %s
         ## Groups
 
         Set these with `millrace configs alter --group NAME`. A node's `group.*` keys can change their defaults and narrow
         their ranges.
 
+        %s
         %s
         ## Client metrics
 
@@ -65,10 +79,20 @@ final class ReferencePages {
         %s\
         """
         .formatted(
-            keyTable(NodeConfig.keys().stream().map(ReferencePages::nodeRow)),
+            keyTable(
+                NodeConfig.keys().stream()
+                    .filter(key -> !topicDefaults.contains(key.name()))
+                    .map(ReferencePages::nodeRow)),
             keyTable(DynamicBrokerConfigs.ONLY_DYNAMIC),
-            keyTable(TopicConfigs.all().stream().map(ReferencePages::topicRow)),
-            keyTable(GroupSettings.KEYS),
+            names(topicDefaults.stream().filter(name -> DynamicBrokerConfigs.find(name) == null)),
+            TopicConfigs.all().stream()
+                .filter(topicKey -> hasEffect(topicKey.key()))
+                .map(ReferencePages::topicRow)
+                .sorted()
+                .collect(joining()),
+            keysWithoutEffect(TopicConfigs.all().stream().map(TopicConfigKey::key)),
+            keyTable(GroupSettings.KEYS.stream().filter(ReferencePages::hasEffect).toList()),
+            keysWithoutEffect(GroupSettings.KEYS.stream()),
             keyTable(ClientMetricsConfigs.KEYS));
   }
 
@@ -191,17 +215,44 @@ final class ReferencePages {
   }
 
   private static String topicRow(TopicConfigKey topicKey) {
+    ConfigKey<?> key = topicKey.key();
+    return row(
+        code(key.name()),
+        code(nodeKeyName(topicKey)),
+        code(key.defaultText()),
+        allowed(key),
+        escape(key.sentence()));
+  }
+
+  private static String nodeKeyName(TopicConfigKey topicKey) {
     ConfigKey<?> nodeKey = topicKey.nodeKey();
-    return keyRow(
-        topicKey.key(),
-        nodeKey == null ? "" : " The node's " + code(nodeKey.name()) + " sets the default.");
+    return nodeKey == null ? "" : nodeKey.name();
+  }
+
+  private static boolean hasEffect(ConfigKey<?> key) {
+    return !key.sentence().startsWith("Accepted for compatibility");
+  }
+
+  private static String keysWithoutEffect(Stream<ConfigKey<?>> keys) {
+    return "These keys of Kafka are accepted, but have no effect: "
+        + names(keys.filter(key -> !hasEffect(key)).map(ConfigKey::name))
+        + ".\n";
+  }
+
+  private static String names(Stream<String> names) {
+    return names.sorted().map(ReferencePages::code).collect(joining(", "));
+  }
+
+  /** The page says once that numbers are whole, so a row has only the range. */
+  private static String allowed(ConfigKey<?> key) {
+    return escape(key.allowed().replaceFirst("^a (whole )?number (of|from) ", ""));
   }
 
   private static String keyRow(ConfigKey<?> key, String note) {
     return row(
         code(key.name()),
         MACHINE_DEPENDENT.contains(key.name()) ? "depends on the machine" : code(key.defaultText()),
-        escape(key.allowed()),
+        allowed(key),
         escape(key.sentence()) + note);
   }
 
