@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /**
  * Everything that other parts of Millrace write and a file could undo. A plan neither prunes nor
- * resets these things, but sets what the file names. docs/reference/apply.md has the same list.
+ * resets these things, but sets what the file names. docs/apply.md has the same list.
  */
 final class Owners {
 

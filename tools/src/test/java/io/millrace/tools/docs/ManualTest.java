@@ -36,11 +36,11 @@ class ManualTest {
   private static final Map<String, Set<String>> FOREIGN_FLAGS =
       Map.of(
           "chaos/README.md", Set.of("--tiered"),
-          "docs/compatibility.md", Set.of("--bootstrap-controller"),
+          "docs/compatibility.md",
+              Set.of("--bootstrap-controller", "--preserve-throttles", "--cancel"),
           "docs/connectors.md", Set.of("--build-arg"),
           "docs/containers.md", Set.of("--list", "--zookeeper"),
-          "docs/console.md", Set.of("--cacert"),
-          "docs/reference/apis.md", Set.of("--preserve-throttles", "--cancel"));
+          "docs/console.md", Set.of("--cacert"));
 
   /** Names of other things, such as database tables, that look like those of metrics. */
   private static final Set<String> NOT_METRICS = Set.of("millrace_offsets");
