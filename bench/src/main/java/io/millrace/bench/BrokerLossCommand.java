@@ -1,6 +1,7 @@
 package io.millrace.bench;
 
-import io.millrace.bench.metadata.JoinPlan;
+import io.millrace.bench.metadata.PlanningTrial;
+import io.millrace.bench.metadata.PlanningTrial.Subject;
 import io.millrace.bench.metadata.SimulatedCluster;
 import io.millrace.bench.report.Comparison;
 import io.millrace.bench.report.Figure;
@@ -18,11 +19,11 @@ import picocli.CommandLine.Spec;
     description =
         "Measures the controller's time and heap for the loss of one of 100 simulated brokers, with"
             + " many partitions and with a tenth of them. A ratio of 10 is linear growth. Also measures"
-            + " the plan for a broker that joins 201 others.",
+            + " plans for 200 brokers, and the heartbeats meanwhile.",
     showDefaultValues = true,
     footer = {"", "Example:", "  bench/run broker-loss --partitions 200000"})
 final class BrokerLossCommand implements Callable<Integer> {
-  private static final int MIN_PARTITIONS = 1_000;
+  private static final int MIN_PARTITIONS = 10_000;
   private static final int MAX_PARTITIONS = 2_000_000;
 
   @Option(
@@ -54,7 +55,7 @@ final class BrokerLossCommand implements Callable<Integer> {
     System.err.println("Warming up");
     warmUp();
     System.out.print(loseBrokers().table());
-    System.out.print(planJoin().table());
+    System.out.print(planMoves().table());
     return 0;
   }
 
@@ -72,12 +73,14 @@ final class BrokerLossCommand implements Callable<Integer> {
     return results;
   }
 
-  private Comparison planJoin() {
-    System.err.println("Planning for a new broker");
-    JoinPlan.measure(partitions / 10); // a warm-up
-    List<Figure> few = List.of(JoinPlan.measure(partitions / 10));
+  private Comparison planMoves() {
     Comparison results = comparison();
-    results.add("a new broker", List.of(JoinPlan.measure(partitions)), few);
+    for (Subject subject : Subject.values()) {
+      String name = subject == Subject.JOINS ? "a new broker" : "a full and busy broker";
+      System.err.println("Planning for " + name);
+      List<Figure> few = new PlanningTrial(partitions / 10, subject).measure();
+      results.add(name, new PlanningTrial(partitions, subject).measure(), few);
+    }
     return results;
   }
 

@@ -18,6 +18,7 @@ import io.millrace.metadata.network.NetworkVoterDirectory;
 import io.millrace.metadata.network.ToolPort;
 import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.VoterService;
+import io.millrace.metadata.placement.BalanceStatus;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.publish.RemoteMetadataClient;
 import io.millrace.metadata.publish.SeenHistory;
@@ -383,6 +384,13 @@ public final class MetadataNode implements AutoCloseable {
     return own == null ? 0 : own.controller.uncleanElections();
   }
 
+  /** See {@link Controller#balance}. Empty unless this node is the active controller. */
+  @Internal
+  public BalanceStatus balance() {
+    Voter own = voter;
+    return own == null ? BalanceStatus.NONE : own.controller.balance();
+  }
+
   /** See {@link Controller#stuckMoves}. 0 unless this node is the active controller. */
   public int stuckMoves() {
     Voter own = voter;
@@ -502,13 +510,17 @@ public final class MetadataNode implements AutoCloseable {
     final RatisQuorum quorum;
     final ThreadEventLoop loop;
     final ThreadEventLoop auditLoop;
+    final ThreadEventLoop plannerLoop;
     final Controller controller;
 
     Voter(QuorumConfig quorumConfig) {
       quorum = new RatisQuorum(quorumConfig, new NetworkVoterDirectory(network), fatal);
       loop = new ThreadEventLoop("controller-" + config.nodeId(), clock, this::taskFailed);
       auditLoop =
-          new ThreadEventLoop("metadata-audit-" + config.nodeId(), clock, this::auditFailed);
+          new ThreadEventLoop(
+              "metadata-audit-" + config.nodeId(), clock, this::backgroundTaskFailed);
+      plannerLoop =
+          new ThreadEventLoop("move-planner-" + config.nodeId(), clock, this::backgroundTaskFailed);
       quorum.watchController(loop);
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
@@ -521,7 +533,8 @@ public final class MetadataNode implements AutoCloseable {
               config.controller(),
               config.validator(),
               new NetworkPortProbe(network.loops()),
-              auditLoop);
+              auditLoop,
+              plannerLoop);
     }
 
     private void taskFailed(EventLoop on, Throwable failure) {
@@ -532,7 +545,7 @@ public final class MetadataNode implements AutoCloseable {
       }
     }
 
-    private void auditFailed(EventLoop on, Throwable failure) {
+    private void backgroundTaskFailed(EventLoop on, Throwable failure) {
       LoopFailureHandler.log(on, failure);
       failedTasks.increment();
     }
@@ -540,6 +553,7 @@ public final class MetadataNode implements AutoCloseable {
     void closeLoops() {
       loop.close();
       auditLoop.close();
+      plannerLoop.close();
     }
 
     /** Stops the quorum and the controller. The loops are closed after the connections. */

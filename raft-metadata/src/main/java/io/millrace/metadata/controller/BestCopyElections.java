@@ -159,7 +159,8 @@ final class BestCopyElections {
         after.wiped(),
         after.remote(),
         isUnclean,
-        isUnclean ? before.loss().accept() : before.loss());
+        isUnclean ? before.loss().accept() : before.loss(),
+        before.placement());
   }
 
   /** Call it regularly. */

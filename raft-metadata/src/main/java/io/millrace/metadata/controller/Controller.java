@@ -11,6 +11,7 @@ import io.millrace.metadata.image.PartitionChange;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.NotLeaderException;
 import io.millrace.metadata.kv.QuorumStatus;
+import io.millrace.metadata.placement.BalanceStatus;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.record.ImageReplay;
@@ -106,7 +107,9 @@ public final class Controller implements AutoCloseable {
   private EventLoop.@Nullable Timer sessionTimer;
   private EventLoop.@Nullable Timer throttleTimer;
 
-  /** A controller that writes the audit log on its own loop, as simulations need. */
+  /**
+   * A controller that plans moves and writes the audit log on its own loop, as simulations need.
+   */
   public Controller(
       MetadataLog log,
       EventLoop loop,
@@ -118,12 +121,7 @@ public final class Controller implements AutoCloseable {
     this(log, loop, clock, random, config, validator, probe, Runnable::run);
   }
 
-  /**
-   * @param random the seed of ids and placement
-   * @param validator checks dynamic configs
-   * @param probe checks a broker whose connection has broken
-   * @param auditWriter writes the audit log; it must run its tasks in order, and outlive the loop
-   */
+  /** A controller that plans moves on its own loop. */
   public Controller(
       MetadataLog log,
       EventLoop loop,
@@ -133,6 +131,27 @@ public final class Controller implements AutoCloseable {
       ConfigValidator validator,
       PortProbe probe,
       Executor auditWriter) {
+    this(log, loop, clock, random, config, validator, probe, auditWriter, Runnable::run);
+  }
+
+  /**
+   * @param random the seed of ids and placement
+   * @param validator checks dynamic configs
+   * @param probe checks a broker whose connection has broken
+   * @param auditWriter writes the audit log; it must run its tasks in order, and outlive the loop
+   * @param planner plans moves, which can take seconds; the same conditions apply
+   */
+  @Internal
+  public Controller(
+      MetadataLog log,
+      EventLoop loop,
+      Clock clock,
+      SplittableRandom random,
+      ControllerConfig config,
+      ConfigValidator validator,
+      PortProbe probe,
+      Executor auditWriter,
+      Executor planner) {
     this.log = log;
     this.loop = loop;
     this.clock = clock;
@@ -157,7 +176,7 @@ public final class Controller implements AutoCloseable {
         new BrokerSessions(
             config.sessions().timeout().toNanos(), config.sessions().connectionGrace().toNanos());
     this.leaders = new LeaderBalancing(config.rebalanceInterval(), clock, this::write);
-    this.balancing = new SelfBalancing(config, clock, this::write, leaders::balanceSoon);
+    this.balancing = new SelfBalancing(config, clock, this::write, leaders::balanceSoon, planner);
     this.context =
         new DecisionContext(
             config.topicLimits(),
@@ -169,7 +188,9 @@ public final class Controller implements AutoCloseable {
             log::status,
             log::view,
             clock::wallMillis,
-            features::of);
+            features::of,
+            balancing::status,
+            () -> balancing.fullBrokers(image));
     this.elections = newElections();
   }
 
@@ -752,6 +773,12 @@ public final class Controller implements AutoCloseable {
   @Internal
   public long uncleanElections() {
     return uncleanElections.sum();
+  }
+
+  /** The loads of the brokers, and the state of balancing. Any thread. */
+  @Internal
+  public BalanceStatus balance() {
+    return balancing.status();
   }
 
   /** How many partitions have to move, but fit on no broker. Any thread. */

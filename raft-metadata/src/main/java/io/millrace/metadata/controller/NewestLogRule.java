@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.LogSample;
@@ -213,7 +214,9 @@ record NewestLogRule(
         List.of(),
         those(replicas, id -> empty.contains(id) || old.wiped().contains(id)),
         old.remote(),
-        lost);
+        lost,
+        Loss.NONE,
+        old.placement());
   }
 
   private static List<Integer> those(Collection<Integer> brokers, Predicate<Integer> condition) {

@@ -12,7 +12,14 @@ import io.millrace.metadata.placement.AutomaticMoves.Copy;
 import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import io.millrace.metadata.placement.AutomaticMoves.Move;
 import io.millrace.metadata.placement.AutomaticMoves.Replica;
+import io.millrace.metadata.placement.BalanceStatus;
+import io.millrace.metadata.placement.BalanceStatus.LeaderMove;
+import io.millrace.metadata.placement.DiskLimits;
+import io.millrace.metadata.placement.DiskUse;
 import io.millrace.metadata.placement.Host;
+import io.millrace.metadata.placement.LoadSurvey;
+import io.millrace.metadata.placement.LoadSurvey.Goal;
+import io.millrace.metadata.placement.Measurements;
 import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.request.ControlDecision;
@@ -27,15 +34,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Starts the {@link AutomaticMoves}, a few at a time, and records which brokers are lost or have
  * their share. All durable state is in the metadata. This object only caches the plan, and a new
- * controller plans again.
+ * controller plans again. Between these moves, it starts those that a {@link LoadSurvey} finds.
  */
 @ConfinedTo("the controller loop")
 final class SelfBalancing {
@@ -62,8 +71,8 @@ final class SelfBalancing {
    */
   private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(3);
 
-  /** Planning takes at most 1/PLAN_SHARE of the loop's time. */
-  private static final int PLAN_SHARE = 20;
+  private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int KEPT_LEADER_MOVES = 100;
 
   /** Writes a decision of the controller. */
   interface Writer {
@@ -78,6 +87,14 @@ final class SelfBalancing {
   private final AbsentBrokers absent = new AbsentBrokers();
 
   private final PartitionSizes sizes = new PartitionSizes();
+  private final BackgroundPlan<AutomaticMoves.Plan> planning;
+  private final BackgroundPlan<LoadSurvey.Outcome> surveying;
+
+  /** Only the planner's thread calls it. */
+  private LoadSurvey survey = new LoadSurvey();
+
+  private volatile BalanceStatus status = BalanceStatus.NONE;
+  private boolean surveyHadMoves;
 
   private final Deque<Move> planned = new ArrayDeque<>();
   private List<Host> hosts = List.of();
@@ -85,20 +102,28 @@ final class SelfBalancing {
   private boolean nothingToDo;
   private volatile int stuckMoves;
   private long plannedRevision = -1;
-  private long nextPlanNanos;
+  private boolean lastPlanWasEmpty;
   private long nextLookNanos;
   private long changedNanos;
   private long busyNanos;
   private boolean writing;
 
   /**
-   * @param balanceLeaders is run when a broker has got its share of the replicas
+   * @param balanceLeaders is run when partitions have got other preferred leaders
+   * @param planner computes the plans, one after another
    */
-  SelfBalancing(ControllerConfig config, Clock clock, Writer writer, Runnable balanceLeaders) {
+  SelfBalancing(
+      ControllerConfig config,
+      Clock clock,
+      Writer writer,
+      Runnable balanceLeaders,
+      Executor planner) {
     this.config = config;
     this.clock = clock;
     this.writer = writer;
     this.balanceLeaders = balanceLeaders;
+    this.planning = new BackgroundPlan<>(planner, clock);
+    this.surveying = new BackgroundPlan<>(planner, clock);
     clear();
   }
 
@@ -110,14 +135,18 @@ final class SelfBalancing {
     failedReplicas = Set.of();
     stuckMoves = 0;
     forgetPlan();
-    nextPlanNanos = clock.monotonicNanos();
-    nextLookNanos = nextPlanNanos;
+    survey = new LoadSurvey();
+    status = BalanceStatus.NONE;
+    nextLookNanos = clock.monotonicNanos();
   }
 
   private void forgetPlan() {
     planned.clear();
     plannedRevision = -1;
     nothingToDo = false;
+    lastPlanWasEmpty = false;
+    planning.discard();
+    surveying.discard();
   }
 
   /** Records the reported sizes. */
@@ -158,28 +187,152 @@ final class SelfBalancing {
     if (planned.isEmpty() && !nothingToDo) {
       plan(image, now);
     }
+    AutomaticMoves.Plan plan = planning.poll();
+    if (plan != null) {
+      adopt(plan, image, now);
+    }
     if (!planned.isEmpty()) {
-      List<Move> due = due(image);
+      List<Move> due = due(planned, image);
       if (!due.isEmpty()) {
         busyNanos = now;
         write(ControllerEvent.BEGIN_MOVES, latest -> AutomaticMoves.start(latest, due));
       }
     }
+    if (!writing) {
+      survey(image, now);
+    }
+  }
+
+  private void survey(MetadataImage image, long now) {
+    long window = config.windowNanos(image);
+    if (surveying.isDue(surveyHadMoves ? PLAN_NANOS : Math.min(SURVEY_NANOS, window))) {
+      var input =
+          new LoadSurvey.Input(
+              image,
+              hosts,
+              sizes.snapshot(image, now, window),
+              Map.copyOf(sizes.room()),
+              limits(image),
+              goals(image, now),
+              now);
+      LoadSurvey current = survey;
+      surveying.start(() -> current.run(input));
+    }
+    LoadSurvey.Outcome outcome = surveying.poll();
+    if (outcome != null) {
+      status = new BalanceStatus(outcome.brokers(), outcome.stalls(), status.leaderMoves());
+      surveyHadMoves = !outcome.moves().isEmpty();
+      if (surveyHadMoves && !goals(image, now).isEmpty()) {
+        startForLoad(due(new ArrayDeque<>(outcome.moves()), image));
+      }
+    }
+  }
+
+  /** Lost copies, drains and joins come first. Racks and traffic also wait for restarts to end. */
+  private Set<Goal> goals(MetadataImage image, long now) {
+    if (!config.autoRebalance(image) || !lastPlanWasEmpty || anyHost(Host.Use.FILL)) {
+      return Set.of();
+    }
+    if (anyHost(Host.Use.AWAIT) || now - changedNanos < config.windowNanos(image)) {
+      return Set.of(Goal.DISKS);
+    }
+    // Without automatic elections, another preferred leader would change nothing.
+    return config.rebalanceInterval().isZero()
+        ? Set.of(Goal.DISKS, Goal.RACKS)
+        : Set.of(Goal.values());
+  }
+
+  private boolean anyHost(Host.Use use) {
+    return hosts.stream().anyMatch(host -> host.use() == use);
+  }
+
+  private DiskLimits limits(MetadataImage image) {
+    return new DiskLimits(config.diskPercent(image));
+  }
+
+  private void startForLoad(List<Move> moves) {
+    if (moves.isEmpty()) {
+      return;
+    }
+    // Changes of leaders wait for the next survey if copies can begin.
+    List<Move> copies = moves.stream().filter(move -> !move.added().isEmpty()).toList();
+    List<Move> chosen = copies.isEmpty() ? moves : copies;
+    List<Move> started = new ArrayList<>();
+    write(
+        copies.isEmpty() ? ControllerEvent.BALANCE_TRAFFIC : ControllerEvent.BEGIN_MOVES,
+        latest -> {
+          started.clear(); // the writer may decide again
+          if (config.autoRebalance(latest)) {
+            chosen.stream()
+                .filter(move -> AutomaticMoves.canStart(latest, move))
+                .forEach(started::add);
+          }
+          return AutomaticMoves.start(latest, started);
+        },
+        () -> announceLeaders(copies.isEmpty() ? started : List.of()));
+  }
+
+  private void announceLeaders(List<Move> moves) {
+    if (moves.isEmpty()) {
+      return;
+    }
+    LOG.info(
+        "Partitions have other preferred leaders, partitions={} reason={}",
+        moves.size(),
+        moves.get(0).reason());
+    Stream<LeaderMove> latest =
+        moves.stream()
+            .map(
+                move ->
+                    new LeaderMove(
+                        move.topic(),
+                        move.partition(),
+                        move.from().get(0),
+                        move.to().get(0),
+                        move.reason(),
+                        clock.wallMillis()));
+    BalanceStatus before = status;
+    status =
+        new BalanceStatus(
+            before.brokers(),
+            before.stalls(),
+            Stream.concat(latest, before.leaderMoves().stream()).limit(KEPT_LEADER_MOVES).toList());
+    balanceLeaders.run();
+  }
+
+  /** Any thread. */
+  BalanceStatus status() {
+    return status;
+  }
+
+  /** See {@link DiskLimits#fullBrokers}. */
+  List<Integer> fullBrokers(MetadataImage image) {
+    Map<Integer, DiskUse> disks = new HashMap<>(sizes.disks(clock.monotonicNanos()));
+    disks.keySet().removeIf(id -> !image.takesReplicas(id));
+    return limits(image).fullBrokers(disks);
   }
 
   private void plan(MetadataImage image, long now) {
     if (image.revision() == plannedRevision
-        || now - nextPlanNanos < 0
+        || !planning.isDue(PLAN_NANOS)
         || (!sizes.isComplete(image) && now - changedNanos < SIZES_NANOS)) {
       return;
     }
-    AutomaticMoves.Plan plan =
-        AutomaticMoves.plan(
-            image, hosts, sizes::of, new Disks(sizes.room(), sizes.copying(), failedReplicas));
-    planned.addAll(plan.moves());
+    Measurements measured = sizes.snapshot(image, now, config.windowNanos(image));
+    Disks disks =
+        new Disks(
+            Map.copyOf(sizes.room()),
+            Set.copyOf(sizes.copying()),
+            failedReplicas,
+            limits(image).maxBytes(measured.disks()));
+    List<Host> current = hosts;
     plannedRevision = image.revision();
-    long end = clock.monotonicNanos();
-    nextPlanNanos = end + Math.max(PLAN_NANOS, (end - now) * PLAN_SHARE);
+    planning.start(() -> AutomaticMoves.plan(image, current, measured.sizes(), disks));
+  }
+
+  private void adopt(AutomaticMoves.Plan plan, MetadataImage image, long now) {
+    planned.addAll(plan.moves());
+    lastPlanWasEmpty = planned.isEmpty();
     warnIfStuck(plan);
     if (planned.isEmpty()) {
       List<Integer> settled = settled(image, now);
@@ -220,7 +373,7 @@ final class SelfBalancing {
   }
 
   /** Removes and returns the planned moves whose target brokers can begin another copy. */
-  private List<Move> due(MetadataImage image) {
+  private List<Move> due(Deque<Move> waiting, MetadataImage image) {
     Map<Integer, Integer> all = new HashMap<>();
     Map<Integer, Integer> automatic = new HashMap<>();
     for (Copy copy : AutomaticMoves.copies(image)) {
@@ -229,7 +382,7 @@ final class SelfBalancing {
     }
     Map<Integer, Integer> starting = new HashMap<>();
     List<Move> due = new ArrayList<>();
-    Iterator<Move> moves = planned.iterator();
+    Iterator<Move> moves = waiting.iterator();
     while (moves.hasNext() && due.size() < MAX_MOVES_PER_WRITE) {
       Move move = moves.next();
       // An operator's moves may be many and throttled. Lost copies must not wait for them.
@@ -302,6 +455,13 @@ final class SelfBalancing {
   }
 
   private void write(ControllerEvent event, Function<MetadataImage, List<MetadataChange>> decide) {
+    write(event, decide, () -> {});
+  }
+
+  private void write(
+      ControllerEvent event,
+      Function<MetadataImage, List<MetadataChange>> decide,
+      Runnable written) {
     writing = true;
     writer
         .write(
@@ -315,6 +475,8 @@ final class SelfBalancing {
               writing = false;
               if (failure != null) {
                 forgetPlan();
+              } else {
+                written.run();
               }
             })
         .exceptionally(TaskFailures::reportIfBug);

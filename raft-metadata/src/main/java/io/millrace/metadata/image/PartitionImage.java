@@ -42,9 +42,40 @@ public record PartitionImage(
     List<Integer> wiped,
     RemoteLog remote,
     @Internal boolean lost,
-    @Internal Loss loss) {
+    @Internal Loss loss,
+    @Internal Placement placement) {
 
   public static final int NO_LEADER = -1;
+
+  /** A partition whose placement is {@link Placement#FREE}. */
+  public PartitionImage(
+      int partition,
+      List<Integer> replicas,
+      List<Integer> isr,
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      @Nullable Reassignment reassignment,
+      List<Integer> eligible,
+      List<Integer> wiped,
+      RemoteLog remote,
+      boolean lost,
+      Loss loss) {
+    this(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        reassignment,
+        eligible,
+        wiped,
+        remote,
+        lost,
+        loss,
+        Placement.FREE);
+  }
 
   /** A partition about whose losses nothing more is known. */
   public PartitionImage(
@@ -243,7 +274,8 @@ public record PartitionImage(
         wiped,
         remote,
         lost,
-        loss);
+        loss,
+        placement);
   }
 
   private List<Integer> eligibleBeside(List<Integer> newIsr) {
@@ -291,7 +323,8 @@ public record PartitionImage(
         newWiped,
         remote,
         lost,
-        loss);
+        loss,
+        placement);
   }
 
   /**
@@ -318,7 +351,8 @@ public record PartitionImage(
         wiped,
         remote,
         lost,
-        loss);
+        loss,
+        placement);
   }
 
   /**
@@ -340,7 +374,8 @@ public record PartitionImage(
         wiped,
         remote,
         true,
-        Loss.since(loss.uncleanEpoch()));
+        Loss.since(loss.uncleanEpoch()),
+        placement);
   }
 
   /** The next state of a lost partition whose complete copy is back. */
@@ -358,7 +393,8 @@ public record PartitionImage(
         wiped,
         remote,
         false,
-        loss);
+        loss,
+        placement);
   }
 
   /** The next state, with other knowledge about lost records. */
@@ -376,7 +412,8 @@ public record PartitionImage(
         wiped,
         remote,
         lost,
-        newLoss);
+        newLoss,
+        placement);
   }
 
   /** Whether a replica is known to have all committed records. */
@@ -408,7 +445,35 @@ public record PartitionImage(
         wiped,
         newRemote,
         lost,
-        loss);
+        loss,
+        placement);
+  }
+
+  /** Whether an operator has chosen the replicas. */
+  @Internal
+  public boolean isPinned() {
+    return placement == Placement.PINNED;
+  }
+
+  /** The partition epoch stays, because only the controller acts on the placement. */
+  @Internal
+  public PartitionImage withPlacement(Placement newPlacement) {
+    return newPlacement == placement
+        ? this
+        : new PartitionImage(
+            partition,
+            replicas,
+            isr,
+            leader,
+            leaderEpoch,
+            partitionEpoch,
+            reassignment,
+            eligible,
+            wiped,
+            remote,
+            lost,
+            loss,
+            newPlacement);
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
@@ -425,6 +490,7 @@ public record PartitionImage(
         wiped,
         remote,
         lost,
-        loss);
+        loss,
+        placement);
   }
 }

@@ -1,9 +1,11 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Placement;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       failed.
  *   <li>A broker that joins gets its share of replicas and leaders.
  * </ul>
+ *
+ * <p>{@link LoadSurvey} finds the moves for full disks, busy brokers and racks.
  */
 public final class AutomaticMoves {
 
@@ -91,9 +95,18 @@ public final class AutomaticMoves {
    * @param room how many bytes a broker can receive, by its id; no limit for the others
    * @param copying brokers whose room is underestimated, because copies were in progress
    * @param failed the offline replicas that are to be replaced
+   * @param maxBytes the size of all replicas up to which a broker should be filled
    */
-  public record Disks(Map<Integer, Long> room, Set<Integer> copying, Set<Replica> failed) {
+  public record Disks(
+      Map<Integer, Long> room,
+      Set<Integer> copying,
+      Set<Replica> failed,
+      @Internal Map<Integer, Long> maxBytes) {
     public static final Disks UNKNOWN = new Disks(Map.of(), Set.of(), Set.of());
+
+    public Disks(Map<Integer, Long> room, Set<Integer> copying, Set<Replica> failed) {
+      this(room, copying, failed, Map.of());
+    }
   }
 
   /**
@@ -141,23 +154,16 @@ public final class AutomaticMoves {
       return new Plan(List.of(), false, 0);
     }
     int leaving = 0;
-    List<Replicas> partitions = new ArrayList<>();
-    for (TopicImage topic : image.topics().byName()) {
-      for (PartitionImage state : topic.partitions()) {
-        List<Integer> replicas = target(state);
-        List<Integer> failed = failed(disks, topic, state);
-        leaving += isAny(replicas, isLeft.or(failed::contains)) ? 1 : 0;
-        // Without a leader it cannot be copied, so it must not take the room of others.
-        long bytes = state.hasLeader() ? sizes.of(topic.id(), state.partition()) : 0;
-        partitions.add(new Replicas(topic.name(), state.partition(), replicas, bytes, failed));
-      }
+    List<Replicas> partitions = partitions(image, sizes, Sizes.UNKNOWN, disks);
+    for (Replicas one : partitions) {
+      leaving += isAny(one.brokers(), isLeft.or(one.failed()::contains)) ? 1 : 0;
     }
     if (leaving == 0 && !fills) {
       return new Plan(List.of(), false, 0);
     }
     boolean deferred = hosts.stream().anyMatch(host -> host.use() == Host.Use.AWAIT);
     List<Move> moves = new ArrayList<>();
-    for (Replicas to : BalancePlanner.plan(hosts, partitions, disks.room(), disks.copying())) {
+    for (Replicas to : BalancePlanner.plan(hosts, partitions, disks)) {
       TopicImage topic = Objects.requireNonNull(image.topics().topic(to.topic()));
       PartitionImage state = Objects.requireNonNull(topic.partition(to.partition()));
       List<Integer> from = target(state);
@@ -186,6 +192,26 @@ public final class AutomaticMoves {
     }
     moves.sort(Comparator.comparing(move -> !move.rebuilds()));
     return new Plan(moves, deferred, leaving);
+  }
+
+  /** All partitions, as they will be after the moves in progress. */
+  static List<Replicas> partitions(MetadataImage image, Sizes sizes, Sizes traffic, Disks disks) {
+    List<Replicas> partitions = new ArrayList<>();
+    for (TopicImage topic : image.topics().byName()) {
+      for (PartitionImage state : topic.partitions()) {
+        int index = state.partition();
+        // Without a leader it cannot be copied, so it must not take the room of others.
+        long bytes = state.hasLeader() ? sizes.of(topic.id(), index) : 0;
+        boolean rests = state.hasLeader() && state.reassignment() == null;
+        var known =
+            new Replicas.State(
+                state.placement(), rests ? state.isr() : List.of(), traffic.of(topic.id(), index));
+        partitions.add(
+            new Replicas(
+                topic.name(), index, target(state), bytes, failed(disks, topic, state), known));
+      }
+    }
+    return partitions;
   }
 
   private static List<Integer> failed(Disks disks, TopicImage topic, PartitionImage state) {
@@ -251,19 +277,44 @@ public final class AutomaticMoves {
   public static List<MetadataChange> start(MetadataImage image, List<Move> moves) {
     List<MetadataChange> changes = new ArrayList<>();
     for (Move move : moves) {
-      TopicImage topic = image.topics().topic(move.topic());
-      PartitionImage state = topic == null ? null : topic.partition(move.partition());
-      if (topic != null
-          && state != null
-          && state.hasLeader()
-          && target(state).equals(move.from())
-          && move.added().stream().allMatch(image::takesReplicas)) {
+      if (canStart(image, move)) {
+        TopicImage topic = Objects.requireNonNull(image.topics().topic(move.topic()));
+        PartitionImage state = topic.partitions().get(move.partition());
         PartitionImage next =
             Reassignments.start(
                 state, move.to(), Partitions.serving(image, topic, state), move.reason());
         if (!next.equals(state)) {
+          if (!state.isPinned() && !move.added().isEmpty()) {
+            next = next.withPlacement(Placement.automatic(image.cluster(), move.to()));
+          }
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
         }
+      }
+    }
+    return changes;
+  }
+
+  /** Whether a planned move still applies. */
+  @Internal
+  public static boolean canStart(MetadataImage image, Move move) {
+    TopicImage topic = image.topics().topic(move.topic());
+    PartitionImage state = topic == null ? null : topic.partition(move.partition());
+    return state != null
+        && state.hasLeader()
+        && target(state).equals(move.from())
+        && (!state.isPinned() || move.rebuilds() || isAny(move.from(), image::isDrained))
+        && move.added().stream().allMatch(image::takesReplicas);
+  }
+
+  /** Leaves the placement of a topic's pinned partitions to the controller. */
+  @Internal
+  public static List<MetadataChange> release(MetadataImage image, TopicImage topic) {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (PartitionImage state : topic.partitions()) {
+      if (state.isPinned()) {
+        Placement automatic = Placement.automatic(image.cluster(), state.replicas());
+        changes.add(
+            MetadataChange.put(new PartitionRecord(topic.id(), state.withPlacement(automatic))));
       }
     }
     return changes;

@@ -1,7 +1,10 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.metadata.image.Placement;
+import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Distributes replicas, bytes and leaders evenly over brokers, and moves as few bytes as it can for
  * that. A pure function of brokers and replicas.
  *
- * <p>Each step makes the distribution strictly more even, so planning ends. The steps stop as soon
- * as the remaining imbalance is small, so planning again on the result gives an empty plan.
+ * <p>The steps stop as soon as the remaining imbalance is small, so planning again on the result
+ * gives an empty plan.
  *
  * <ol>
  *   <li>Replicas leave the brokers that are to be emptied.
@@ -32,6 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Except for the first step, only brokers with {@link Host.Use#FILL} get anything. The others
  * can only become the leader of a partition that moves anyway.
  *
+ * <p>The first step moves each replica at most once, because no receiver is itself to be emptied.
+ * The others leave pinned partitions alone. Every loop repeats only after a change, and only while
+ * the plan has made fewer than {@link #CHANGES_PER_REPLICA} changes for each replica. So planning
+ * ends. A plan that is cut short is valid, and the next plan continues it.
+ *
+ * <p>While no broker joins, {@link LoadSurvey} runs three other steps: {@link DiskStep}, {@link
+ * #repairRacks} and {@link TrafficStep}.
+ *
  * <p>Use an instance once. Confined to one thread.
  */
 public final class BalancePlanner {
@@ -43,11 +55,15 @@ public final class BalancePlanner {
   private static final long MIN_BYTE_DIFFERENCE = 256L << 20;
 
   private static final int MAX_KEPT_SETS = 8;
+  private static final int CHANGES_PER_REPLICA = 8;
 
   /** A partition, and the brokers that the plan gives it. */
-  private static final class Planned {
+  static final class Planned {
     final Replicas before;
     List<Integer> brokers;
+
+    /** Why the partition moves, as part of a sentence. Only a {@link LoadSurvey} uses it. */
+    String reason = "";
 
     Planned(Replicas before) {
       this.before = before;
@@ -58,13 +74,31 @@ public final class BalancePlanner {
       return before.bytes();
     }
 
+    long traffic() {
+      return before.state().traffic();
+    }
+
+    List<Integer> inSync() {
+      return before.state().inSync();
+    }
+
+    boolean isPinned() {
+      return before.state().placement() == Placement.PINNED;
+    }
+
+    /** A move ends only when all replicas that stay are in sync. */
+    boolean canLeave(int broker) {
+      return !inSync().isEmpty()
+          && before.brokers().stream().allMatch(id -> id == broker || inSync().contains(id));
+    }
+
     boolean isCopied() {
       return !before.brokers().containsAll(brokers);
     }
   }
 
   /** A broker and the replicas on it. */
-  private static final class Load {
+  static final class Load {
     final Host host;
     final String rack;
 
@@ -74,18 +108,25 @@ public final class BalancePlanner {
     final Map<String, Integer> byTopic = new HashMap<>();
 
     /** What earlier searches have ruled out for each receiver. */
-    final Map<Load, Search> searches = new HashMap<>();
+    private final Map<Load, Search> searches = new HashMap<>();
 
     int count;
     int leaders;
     long bytes;
 
-    /** How many more bytes it can copy. Replicas that leave free their space only later. */
-    long room;
+    /** The bytes that the plan copies to the broker. */
+    long received;
 
-    Load(Host host, long room) {
+    /** How many bytes it can copy. Replicas that leave free their space only later. */
+    final long room;
+
+    /** Only replicas that must leave another broker may take {@link #bytes} above this. */
+    final long maxBytes;
+
+    Load(Host host, Disks disks) {
       this.host = host;
-      this.room = room;
+      this.room = disks.room().getOrDefault(host.id(), Long.MAX_VALUE);
+      this.maxBytes = disks.maxBytes().getOrDefault(host.id(), Long.MAX_VALUE);
       this.rack = Objects.requireNonNullElse(host.rack(), "");
     }
 
@@ -104,7 +145,7 @@ public final class BalancePlanner {
       return missing;
     }
 
-    Search searchFor(Load receiver) {
+    private Search searchFor(Load receiver) {
       return searches.computeIfAbsent(receiver, first -> new Search());
     }
 
@@ -123,7 +164,11 @@ public final class BalancePlanner {
 
     boolean canStore(Planned one) {
       return !one.before.failed().contains(id())
-          && (one.before.brokers().contains(id()) || one.bytes() <= room);
+          && (one.before.brokers().contains(id()) || one.bytes() <= room - received);
+    }
+
+    boolean staysBelowMax(Planned one) {
+      return bytes + one.bytes() <= maxBytes;
     }
 
     void add(int index, Planned one, int sign) {
@@ -131,7 +176,7 @@ public final class BalancePlanner {
       byTopic.merge(one.before.topic(), sign, Integer::sum);
       count += sign;
       bytes += sign * one.bytes();
-      room -= one.before.brokers().contains(id()) ? 0 : sign * one.bytes();
+      received += one.before.brokers().contains(id()) ? 0 : sign * one.bytes();
     }
   }
 
@@ -150,9 +195,6 @@ public final class BalancePlanner {
   private static final Comparator<Load> BY_REPLICAS =
       Comparator.comparingInt((Load load) -> load.count).thenComparingLong(load -> load.bytes);
 
-  private static final Comparator<Load> AS_RECEIVER =
-      Comparator.comparing((Load load) -> !load.host.takesReplicas()).thenComparing(BY_REPLICAS);
-
   /** In the order of their ids. */
   private final Map<Integer, Load> loads = new LinkedHashMap<>();
 
@@ -160,13 +202,12 @@ public final class BalancePlanner {
   private final List<Planned> partitions = new ArrayList<>();
 
   private boolean hasMoved;
+  private long changesLeft;
 
-  private BalancePlanner(List<Host> hosts, List<Replicas> replicas, Map<Integer, Long> room) {
+  BalancePlanner(List<Host> hosts, List<Replicas> replicas, Disks disks) {
     hosts.stream()
         .sorted(Comparator.comparingInt(Host::id))
-        .forEach(
-            host ->
-                loads.put(host.id(), new Load(host, room.getOrDefault(host.id(), Long.MAX_VALUE))));
+        .forEach(host -> loads.put(host.id(), new Load(host, disks)));
     replicas.stream()
         .sorted(Comparator.comparingLong(Replicas::bytes).thenComparing(Replicas.BY_PARTITION))
         .forEach(one -> partitions.add(new Planned(one)));
@@ -179,6 +220,7 @@ public final class BalancePlanner {
         }
       }
       countLeader(one, 1);
+      changesLeft += (long) CHANGES_PER_REPLICA * one.brokers.size();
     }
   }
 
@@ -198,17 +240,22 @@ public final class BalancePlanner {
    */
   public static List<Replicas> plan(
       List<Host> hosts, List<Replicas> partitions, Map<Integer, Long> room, Set<Integer> copying) {
-    BalancePlanner planner = new BalancePlanner(hosts, partitions, room);
+    return plan(hosts, partitions, new Disks(room, copying, Set.of()));
+  }
+
+  static List<Replicas> plan(List<Host> hosts, List<Replicas> partitions, Disks disks) {
+    BalancePlanner planner = new BalancePlanner(hosts, partitions, disks);
     boolean fills = hosts.stream().anyMatch(host -> host.use() == Host.Use.FILL);
     do {
       planner.hasMoved = false;
-      planner.emptyHosts(copying);
+      planner.emptyHosts(disks.copying());
       if (fills) {
-        planner.spreadOverRacks();
+        planner.spreadOverRacks((one, from) -> !one.isPinned(), BalancePlanner::isFilled);
         planner.balanceReplicas();
         planner.balanceBytes();
       }
-    } while (planner.hasMoved); // a move can make a replica movable for an earlier step
+      // A move can make a replica movable for an earlier step.
+    } while (planner.hasMoved && planner.changesLeft > 0);
     if (fills) {
       planner.balanceLeaders();
     }
@@ -217,6 +264,24 @@ public final class BalancePlanner {
         .map(one -> one.before.on(one.brokers))
         .sorted(Replicas.BY_PARTITION)
         .toList();
+  }
+
+  /** The smallest first. */
+  List<Planned> partitions() {
+    return partitions;
+  }
+
+  /** In the order of their ids. */
+  Collection<Load> loads() {
+    return loads.values();
+  }
+
+  Planned partition(int index) {
+    return partitions.get(index);
+  }
+
+  void prefer(Planned one, int leader) {
+    reorder(one, withFirst(one.brokers, leader));
   }
 
   private void countLeader(Planned one, int sign) {
@@ -229,10 +294,11 @@ public final class BalancePlanner {
   private void reorder(Planned one, List<Integer> brokers) {
     countLeader(one, -1);
     one.brokers = brokers;
+    changesLeft--;
     countLeader(one, 1);
   }
 
-  private void move(int index, int from, Load to) {
+  void move(int index, int from, Load to) {
     Planned one = partitions.get(index);
     Load source = loads.get(from);
     if (source != null) {
@@ -263,7 +329,7 @@ public final class BalancePlanner {
   }
 
   /** Whether the partition is spread over the racks at least as evenly after the move. */
-  private boolean keepsRacks(Planned one, Load from, Load to) {
+  boolean keepsRacks(Planned one, Load from, Load to) {
     return from.rack.equals(to.rack)
         || spread(with(one.brokers, from.id(), to.id())) >= spread(one.brokers);
   }
@@ -281,6 +347,10 @@ public final class BalancePlanner {
     return pairs;
   }
 
+  boolean isSpread(List<Integer> brokers, long racks) {
+    return spread(brokers) >= evenSpread(brokers.size(), racks);
+  }
+
   /** The highest possible {@link #spread}. */
   private static long evenSpread(int replicas, long racks) {
     long pairs = 0;
@@ -296,7 +366,7 @@ public final class BalancePlanner {
   }
 
   /** The brokers that take replicas, in the given order. */
-  private List<Load> open(Comparator<Load> order) {
+  List<Load> open(Comparator<Load> order) {
     return loads.values().stream()
         .filter(load -> load.host.takesReplicas())
         .sorted(order.thenComparingInt(Load::id))
@@ -370,9 +440,14 @@ public final class BalancePlanner {
 
   /**
    * Among the receivers that spread the partition best over the racks, the one with the fewest
-   * replicas. If there are several, the one with the fewest bytes. Those that are up come first.
+   * replicas. If there are several, the one with the fewest bytes. Those that are up come first,
+   * and then those that do not become too full.
    */
   private @Nullable Load bestReceiver(Planned one, int from, Predicate<Load> accepted) {
+    Comparator<Load> order =
+        Comparator.comparing((Load load) -> !load.host.takesReplicas())
+            .thenComparing(load -> !load.staysBelowMax(one))
+            .thenComparing(BY_REPLICAS);
     Load best = null;
     int bestSpread = -1;
     for (Load load : loads.values()) {
@@ -380,7 +455,7 @@ public final class BalancePlanner {
         int spread = spread(with(one.brokers, from, load.id()));
         if (best == null
             || spread > bestSpread
-            || (spread == bestSpread && AS_RECEIVER.compare(load, best) < 0)) {
+            || (spread == bestSpread && order.compare(load, best) < 0)) {
           best = load;
           bestSpread = spread;
         }
@@ -389,7 +464,15 @@ public final class BalancePlanner {
     return best;
   }
 
-  private void spreadOverRacks() {
+  /** Restores the spread of the partitions that the controller has placed, in one pass. */
+  void repairRacks() {
+    spreadOverRacks(
+        (one, from) ->
+            one.before.state().placement() == Placement.RACK_AWARE && one.canLeave(from.id()),
+        load -> load.host.takesReplicas());
+  }
+
+  private void spreadOverRacks(BiPredicate<Planned, Load> mayLeave, Predicate<Load> receives) {
     long racks =
         loads.values().stream()
             .filter(load -> load.host.takesReplicas())
@@ -410,9 +493,11 @@ public final class BalancePlanner {
             used < evenSpread(one.brokers.size(), racks)
                     && from != null
                     && from.host.takesReplicas()
-                ? bestReceiver(one, broker, BalancePlanner::isFilled)
+                    && mayLeave.test(one, from)
+                ? bestReceiver(one, broker, receives.and(load -> load.staysBelowMax(one)))
                 : null;
         if (to != null && spread(with(one.brokers, broker, to.id())) > used) {
+          one.reason = "too many of its replicas are in rack " + rack(broker);
           move(index, broker, to);
         }
       }
@@ -420,7 +505,7 @@ public final class BalancePlanner {
   }
 
   private void balanceReplicas() {
-    while (moveOneReplica()) {
+    while (changesLeft > 0 && moveOneReplica()) {
       // Each move makes the numbers of two brokers more even.
     }
   }
@@ -514,7 +599,7 @@ public final class BalancePlanner {
   }
 
   private void balanceBytes() {
-    while (exchangeReplicas()) {
+    while (changesLeft > 0 && exchangeReplicas()) {
       // Each exchange reduces the difference between two brokers.
     }
   }
@@ -606,7 +691,11 @@ public final class BalancePlanner {
 
   private boolean canMove(int index, Load from, Load to) {
     Planned one = partitions.get(index);
-    return !to.replicas.get(index) && to.canStore(one) && keepsRacks(one, from, to);
+    return !to.replicas.get(index)
+        && !one.isPinned()
+        && to.canStore(one)
+        && to.staysBelowMax(one)
+        && keepsRacks(one, from, to);
   }
 
   /** The index of the first partition that is at least this large. */
@@ -639,12 +728,12 @@ public final class BalancePlanner {
     }
     loads.values().forEach(load -> load.replicas.and(changeable));
     boolean changed = true;
-    while (changed) { // each change makes the numbers of two brokers more even
+    while (changed && changesLeft > 0) { // each change makes the numbers of two brokers more even
       changed = false;
       for (Load from : open(Comparator.comparingInt((Load load) -> load.leaders).reversed())) {
         for (int i = from.replicas.nextSetBit(0); i >= 0; i = from.replicas.nextSetBit(i + 1)) {
           Planned one = partitions.get(i);
-          changed |= one.brokers.get(0) == from.id() && preferAnother(one, from);
+          changed |= one.brokers.get(0) == from.id() && !one.isPinned() && preferAnother(one, from);
         }
       }
     }
@@ -666,7 +755,7 @@ public final class BalancePlanner {
     if (successor == null) {
       return false;
     }
-    reorder(one, withFirst(one.brokers, successor.id()));
+    prefer(one, successor.id());
     return true;
   }
 }

@@ -32,9 +32,15 @@ public record BalanceStatus(
   /**
    * A broker that is too full or too busy, and that no move helps.
    *
+   * @param topic the topic that the reason names; empty if it names none
    * @param reason a sentence without a capital or a full stop
    */
-  public record Stall(Cause cause, int broker, String reason) {}
+  public record Stall(Cause cause, int broker, String topic, String reason) {
+
+    public Stall(Cause cause, int broker, String reason) {
+      this(cause, broker, "", reason);
+    }
+  }
 
   /** Why no move helps. */
   public enum Cause {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import java.util.ArrayDeque;
@@ -13,6 +14,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Distributes replicas over the active brokers that take new ones. Leaders rotate over all brokers,
@@ -32,6 +34,7 @@ public final class ReplicaPlacer {
    */
   private static final int MAX_SHIFTS = 6;
 
+  private final MetadataImage image;
   private final List<BrokerImage> order;
   private final List<BrokerImage> absent;
   private final int start;
@@ -43,7 +46,12 @@ public final class ReplicaPlacer {
   private final Map<String, List<BrokerImage>> turns = new HashMap<>();
 
   public ReplicaPlacer(MetadataImage image, SplittableRandom random) {
-    order = alternatingRacks(image, image::takesReplicas);
+    this(image, random, image::takesReplicas);
+  }
+
+  private ReplicaPlacer(MetadataImage image, SplittableRandom random, IntPredicate usable) {
+    this.image = image;
+    order = alternatingRacks(image, usable);
     absent = alternatingRacks(image, image::takesReplicasLater);
     start = order.isEmpty() ? 0 : random.nextInt(order.size() * (absent.isEmpty() ? 1 : brokers()));
     this.random = random;
@@ -53,10 +61,44 @@ public final class ReplicaPlacer {
     firstShift = order.size() > MAX_SHIFTS + 1 ? random.nextInt(MAX_SHIFTS) : 0;
   }
 
+  /**
+   * A placer without these brokers, as far as the other active ones suffice for the replication
+   * factor and for the spread over racks.
+   *
+   * @param brokers the one to avoid most comes first
+   */
+  @Internal
+  public ReplicaPlacer avoiding(List<Integer> brokers, int replicationFactor) {
+    List<BrokerImage> kept = order;
+    for (int id : brokers) {
+      List<BrokerImage> others = kept.stream().filter(broker -> broker.id() != id).toList();
+      if (IntStream.rangeClosed(1, replicationFactor)
+          .allMatch(
+              limit ->
+                  places(others, limit) >= Math.min(replicationFactor, places(order, limit)))) {
+        kept = others;
+      }
+    }
+    if (kept.size() == order.size()) {
+      return this;
+    }
+    List<Integer> ids = kept.stream().map(BrokerImage::id).toList();
+    return new ReplicaPlacer(image, random, ids::contains);
+  }
+
+  /** How many replicas of a partition the brokers can hold, with a limit for each rack. */
+  private static int places(List<BrokerImage> brokers, int limit) {
+    return countByRack(brokers).values().stream().mapToInt(count -> Math.min(count, limit)).sum();
+  }
+
   private static boolean haveEqualRacks(List<BrokerImage> brokers) {
+    return countByRack(brokers).values().stream().distinct().count() <= 1;
+  }
+
+  private static Map<String, Integer> countByRack(List<BrokerImage> brokers) {
     Map<String, Integer> perRack = new HashMap<>();
     brokers.forEach(broker -> perRack.merge(rack(broker), 1, Integer::sum));
-    return perRack.values().stream().distinct().count() <= 1;
+    return perRack;
   }
 
   /** The number of brokers that can get replicas; 0 if none of them can lead. */

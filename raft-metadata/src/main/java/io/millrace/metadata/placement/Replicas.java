@@ -1,5 +1,7 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
+import io.millrace.metadata.image.Placement;
 import java.util.Comparator;
 import java.util.List;
 
@@ -11,7 +13,23 @@ import java.util.List;
  * @param failed the brokers that must not keep or get it, because its disk there has failed
  */
 public record Replicas(
-    String topic, int partition, List<Integer> brokers, long bytes, List<Integer> failed) {
+    String topic,
+    int partition,
+    List<Integer> brokers,
+    long bytes,
+    List<Integer> failed,
+    @Internal State state) {
+
+  /**
+   * What only the controller knows about a partition.
+   *
+   * @param inSync empty while the partition is being moved or has no leader
+   * @param traffic bytes per second; 0 if unknown
+   */
+  @Internal
+  public record State(Placement placement, List<Integer> inSync, long traffic) {
+    static final State UNKNOWN = new State(Placement.FREE, List.of(), 0);
+  }
 
   /** By topic and partition. */
   public static final Comparator<Replicas> BY_PARTITION =
@@ -20,6 +38,11 @@ public record Replicas(
   public Replicas {
     brokers = List.copyOf(brokers);
     failed = List.copyOf(failed);
+  }
+
+  public Replicas(
+      String topic, int partition, List<Integer> brokers, long bytes, List<Integer> failed) {
+    this(topic, partition, brokers, bytes, failed, State.UNKNOWN);
   }
 
   /** A partition without failed replicas. */

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.LedgerEntry;
 import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Placement;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.SlowMark;
@@ -218,6 +219,11 @@ public final class RecordValues {
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
+    if (state.isPinned()) {
+      value.setPinned(true);
+    } else if (state.placement() == Placement.RACK_AWARE) {
+      value.setRackAware(true);
+    }
     Uuid missingDirectory = state.loss().missingDirectory();
     if (missingDirectory != null) {
       value.setMissingDirectory(uuid(missingDirectory));
@@ -258,7 +264,10 @@ public final class RecordValues {
         new Loss(
             value.hasMissingDirectory() ? uuid(value.getMissingDirectory()) : null,
             value.getLossAccepted(),
-            value.getUncleanEpoch()));
+            value.getUncleanEpoch()),
+        value.getPinned()
+            ? Placement.PINNED
+            : value.getRackAware() ? Placement.RACK_AWARE : Placement.FREE);
   }
 
   private static RemoteLogValue remote(RemoteLog remote) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.LinksImage;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.PartitionImage;
@@ -131,6 +132,8 @@ public record RecoveredState(
         old.eligible(),
         old.wiped(),
         old.remote(),
-        old.lost());
+        old.lost(),
+        Loss.NONE,
+        old.placement());
   }
 }

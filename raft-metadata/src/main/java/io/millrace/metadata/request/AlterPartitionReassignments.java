@@ -2,6 +2,7 @@ package io.millrace.metadata.request;
 
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Placement;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.Partitions;
@@ -109,6 +110,11 @@ public record AlterPartitionReassignments(
               keptConfigs.add(kept);
             }
           }
+        }
+        if (pins(change, state)) {
+          next = next.withPlacement(Placement.PINNED);
+        }
+        if (!next.equals(state)) {
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
         }
       } catch (RejectedException rejected) {
@@ -118,6 +124,21 @@ public record AlterPartitionReassignments(
     }
     changes.addAll(0, keptConfigs.stream().map(MetadataChange::put).toList());
     return new ControlDecision<>(changes, new Response(answers));
+  }
+
+  /**
+   * Whether automatic balancing must not undo a change. Tools change the replication factor of
+   * whole topics by only adding or only removing replicas, and those topics should stay balanced.
+   */
+  private static boolean pins(Change change, PartitionImage state) {
+    Reassignment move = state.reassignment();
+    if (change.cancel()) {
+      return move != null && move.reason() != null;
+    }
+    List<Integer> before = move == null ? state.replicas() : move.original();
+    List<Integer> after = change.replicas();
+    return before.size() == after.size()
+        || !(before.containsAll(after) || after.containsAll(before));
   }
 
   private static TopicImage topic(MetadataImage image, Change change) throws RejectedException {

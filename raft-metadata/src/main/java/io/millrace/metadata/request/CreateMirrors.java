@@ -3,6 +3,9 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.Mirror;
+import io.millrace.metadata.image.Placement;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +41,7 @@ public record CreateMirrors(String link, CreateTopics topics, Map<String, Uuid> 
     }
     var creation = topics.decide(image, context, policy);
     LinkChanges changes = new LinkChanges(image);
-    changes.addAll(creation.changes());
+    changes.addAll(creation.changes().stream().map(change -> unpinned(change, image)).toList());
     var state = owner.isPromotedAsAWhole() ? Mirror.State.PROMOTING : Mirror.State.MIRRORING;
     for (CreateTopics.CreatedTopic topic : creation.response().topics()) {
       if (topic.id() != null) {
@@ -48,5 +51,15 @@ public record CreateMirrors(String link, CreateTopics topics, Map<String, Uuid> 
       }
     }
     return changes.answer(creation.response());
+  }
+
+  /** A link names brokers only to reuse their logs, which is no choice of an operator. */
+  private static MetadataChange unpinned(MetadataChange change, MetadataImage image) {
+    if (change.record() instanceof PartitionRecord created) {
+      Placement automatic = Placement.automatic(image.cluster(), created.state().replicas());
+      return MetadataChange.put(
+          new PartitionRecord(created.topicId(), created.state().withPlacement(automatic)));
+    }
+    return change;
   }
 }

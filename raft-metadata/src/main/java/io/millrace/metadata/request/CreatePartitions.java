@@ -152,7 +152,9 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, boolea
                 + " replicas, the others have "
                 + factor);
       }
-      records.add(new PartitionRecord(topic.id(), newPartitions.create(index, replicas, epoch)));
+      records.add(
+          new PartitionRecord(
+              topic.id(), newPartitions.create(index, replicas, epoch, placer == null)));
     }
     return records;
   }

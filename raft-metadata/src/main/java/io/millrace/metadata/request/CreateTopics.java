@@ -256,7 +256,9 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly, long req
     for (int i = 0; i < assignment.size(); i++) {
       mine.add(
           MetadataChange.put(
-              new PartitionRecord(id, newPartitions.create(i, assignment.get(i), 0))));
+              new PartitionRecord(
+                  id,
+                  newPartitions.create(i, assignment.get(i), 0, !topic.assignments().isEmpty()))));
     }
     ConfigResource resource = ConfigResource.topic(topic.name());
     topic

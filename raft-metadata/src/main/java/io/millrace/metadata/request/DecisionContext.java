@@ -1,7 +1,10 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.QuorumStatus;
+import io.millrace.metadata.placement.BalanceStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
@@ -24,6 +27,8 @@ import java.util.function.Supplier;
  * @param wallMillis the time on the controller
  * @param features the highest levels that a node supports; empty if it is not connected or does not
  *     report them
+ * @param balance the loads of the brokers, and the state of balancing
+ * @param fullBrokers the brokers that new partitions should avoid, the fullest first
  */
 public record DecisionContext(
     TopicLimits topics,
@@ -35,7 +40,36 @@ public record DecisionContext(
     Supplier<QuorumStatus> quorum,
     Supplier<KvView> store,
     LongSupplier wallMillis,
-    IntFunction<Map<String, Integer>> features) {
+    IntFunction<Map<String, Integer>> features,
+    @Internal Supplier<BalanceStatus> balance,
+    @Internal Supplier<List<Integer>> fullBrokers) {
+
+  /** A context in which no broker has reported its load. */
+  public DecisionContext(
+      TopicLimits topics,
+      ConfigValidator configs,
+      SplittableRandom random,
+      IntPredicate sessionAlive,
+      IntPredicate sessionConnected,
+      LongSupplier committedRevision,
+      Supplier<QuorumStatus> quorum,
+      Supplier<KvView> store,
+      LongSupplier wallMillis,
+      IntFunction<Map<String, Integer>> features) {
+    this(
+        topics,
+        configs,
+        random,
+        sessionAlive,
+        sessionConnected,
+        committedRevision,
+        quorum,
+        store,
+        wallMillis,
+        features,
+        () -> BalanceStatus.NONE,
+        List::of);
+  }
 
   /** A context in which no node has reported its features. */
   public DecisionContext(
@@ -73,7 +107,9 @@ public record DecisionContext(
         quorum,
         () -> view,
         wallMillis,
-        features);
+        features,
+        balance,
+        fullBrokers);
   }
 
   /**

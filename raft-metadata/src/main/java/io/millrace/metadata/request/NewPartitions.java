@@ -3,6 +3,7 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Placement;
 import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataChange;
@@ -83,7 +84,7 @@ final class NewPartitions {
               + others(placer));
     }
     leftOutBrokers |= replicationFactor < placer.brokers();
-    return placer;
+    return placer.avoiding(context.fullBrokers().get(), replicationFactor);
   }
 
   /** The changes to write with the partitions. */
@@ -122,7 +123,7 @@ final class NewPartitions {
   }
 
   /** A new partition: its active replicas are in sync, and the first of them leads. */
-  PartitionImage create(int index, List<Integer> replicas, int leaderEpoch)
+  PartitionImage create(int index, List<Integer> replicas, int leaderEpoch, boolean pinned)
       throws RejectedException {
     if (replicas.isEmpty() || new HashSet<>(replicas).size() != replicas.size()) {
       throw new RejectedException(
@@ -159,6 +160,7 @@ final class NewPartitions {
               + replicas
               + ", none of which is alive with a working disk");
     }
-    return new PartitionImage(index, replicas, isr, isr.get(0), leaderEpoch, 0);
+    return new PartitionImage(index, replicas, isr, isr.get(0), leaderEpoch, 0)
+        .withPlacement(pinned ? Placement.PINNED : Placement.automatic(image.cluster(), replicas));
   }
 }

@@ -49,7 +49,8 @@ public record ReplaceRemoteLog(
             state.wiped(),
             wanted.startingAt(present.startOffset()),
             state.lost(),
-            state.loss());
+            state.loss(),
+            state.placement());
     return ControlDecision.write(new MetadataRecord.PartitionRecord(topicId, next), Result.OK);
   }
 }

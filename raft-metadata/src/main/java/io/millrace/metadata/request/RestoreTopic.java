@@ -138,7 +138,8 @@ public record RestoreTopic(
     int epoch = uploaded == null ? firstEpoch : Math.max(firstEpoch, uploaded.leaderEpoch() + 1);
     var state =
         new PartitionImage(
-            empty.partition(), empty.replicas(), empty.isr(), empty.leader(), epoch, 0);
+                empty.partition(), empty.replicas(), empty.isr(), empty.leader(), epoch, 0)
+            .withPlacement(empty.placement());
     return uploaded == null ? state : state.withRemote(uploaded.log());
   }
 }

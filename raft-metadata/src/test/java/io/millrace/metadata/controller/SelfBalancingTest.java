@@ -235,7 +235,12 @@ class SelfBalancingTest {
     for (PartitionImage state : partitions(cluster)) {
       List<Integer> others = new ArrayList<>(List.of(11, 12, 13, 14, 15, 16));
       others.removeAll(state.replicas());
-      moves.add(Change.move("t", state.partition(), others));
+      // A move that only adds a replica does not pin the partition.
+      moves.add(
+          Change.move(
+              "t",
+              state.partition(),
+              Stream.concat(state.replicas().stream(), others.stream().limit(1)).toList()));
     }
     cluster.await(new AlterPartitionReassignments(moves, true));
 
@@ -244,7 +249,7 @@ class SelfBalancingTest {
     cluster.time.runFor(30 * SECOND);
     settle(cluster);
 
-    assertThat(replicas(cluster)).containsEntry(17, 10);
+    assertThat(replicas(cluster)).containsEntry(17, 14);
   }
 
   @Test

@@ -47,6 +47,7 @@ final class SimulatedControllers {
   final CompletableFuture<Boolean> portsRefuse = new CompletableFuture<>();
 
   Executor auditWriter = Runnable::run;
+  Executor planner = Runnable::run;
 
   private final MetadataLog recorded;
   private final EventLoop brokerLoop;
@@ -72,7 +73,8 @@ final class SimulatedControllers {
               config,
               ConfigValidator.PERMISSIVE,
               endpoints -> portsRefuse,
-              lines -> auditWriter.execute(lines));
+              lines -> auditWriter.execute(lines),
+              plan -> planner.execute(plan));
       controller.start();
       controllers.put(id, controller);
     }

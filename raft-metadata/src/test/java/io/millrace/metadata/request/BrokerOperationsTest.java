@@ -9,6 +9,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Placement;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.MetadataChange;
@@ -223,9 +224,13 @@ class BrokerOperationsTest {
     MetadataImage after = Images.fenced(image, 2);
 
     assertThat(partition(after, 0))
-        .isEqualTo(new PartitionImage(0, List.of(1, 2, 3), List.of(1, 3), 1, 0, 1));
+        .isEqualTo(
+            new PartitionImage(0, List.of(1, 2, 3), List.of(1, 3), 1, 0, 1)
+                .withPlacement(Placement.PINNED));
     assertThat(partition(after, 1))
-        .isEqualTo(new PartitionImage(1, List.of(2, 3, 1), List.of(3, 1), 3, 1, 1));
+        .isEqualTo(
+            new PartitionImage(1, List.of(2, 3, 1), List.of(3, 1), 3, 1, 1)
+                .withPlacement(Placement.PINNED));
   }
 
   @Test
@@ -255,7 +260,9 @@ class BrokerOperationsTest {
     MetadataImage after = report(image, 1, new BrokerStorage(true, 1, offline(0)));
 
     assertThat(partition(after, 0))
-        .isEqualTo(new PartitionImage(0, List.of(1, 2, 3), List.of(2, 3), 2, 1, 1));
+        .isEqualTo(
+            new PartitionImage(0, List.of(1, 2, 3), List.of(2, 3), 2, 1, 1)
+                .withPlacement(Placement.PINNED));
     assertThat(partition(after, 1)).isEqualTo(partition(image, 1));
     assertThat(after.cluster().isActive(1)).isTrue();
     assertThat(after.cluster().takesReplicas(1)).isTrue();

@@ -1,0 +1,276 @@
+package io.millrace.metadata.placement;
+
+import io.millrace.metadata.placement.BalancePlanner.Load;
+import io.millrace.metadata.placement.BalancePlanner.Planned;
+import io.millrace.metadata.placement.BalanceStatus.Cause;
+import io.millrace.metadata.placement.BalanceStatus.Stall;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The step of {@link BalancePlanner} that gives busy partitions other preferred leaders, among
+ * their in-sync replicas. Every broker that gets a partition ends with less traffic than the broker
+ * that is relieved had, so a hot partition is not passed around.
+ *
+ * <p>The search looks at no more than {@link #BASE_LOOKS} partitions, plus {@link
+ * #LOOKS_PER_PARTITION} for each partition with traffic.
+ */
+final class TrafficStep {
+
+  /** A broker with fewer bytes per second is never too busy. */
+  private static final long MIN_TRAFFIC = 1 << 20;
+
+  // Multiples of the average traffic of a broker.
+  private static final double START = 1.10;
+  private static final double STOP = 1.03;
+  private static final double WORTH_REPORTING = 1.25;
+
+  private static final double ATTEMPT_GAIN = 0.01;
+
+  /** Partitions with less than this share of the average partition's traffic stay. */
+  private static final double NEGLIGIBLE = 0.02;
+
+  /** How many brokers in a row may pass on partitions of their own, to make room. */
+  private static final int MAX_DEPTH = 4;
+
+  private static final int BASE_LOOKS = 1_000_000;
+  private static final int LOOKS_PER_PARTITION = 30;
+  private static final int LOOKS_PER_ATTEMPT = 50_000;
+
+  private static final class Broker {
+    final int id;
+
+    /** The partitions that the broker leads or could lead, the busiest first. */
+    final List<Leadership> candidates = new ArrayList<>();
+
+    long traffic;
+    long trafficBefore;
+    long pinnedTraffic;
+    @Nullable Planned hottest;
+
+    Broker(int id) {
+      this.id = id;
+    }
+  }
+
+  private static final class Leadership {
+    final Planned partition;
+    final List<Broker> options;
+    final Broker original;
+    Broker leader;
+    boolean isBeingPlaced;
+
+    Leadership(Planned partition, Broker leader, List<Broker> options) {
+      this.partition = partition;
+      this.original = leader;
+      this.leader = leader;
+      this.options = options;
+    }
+
+    void giveTo(Broker next) {
+      leader.traffic -= partition.traffic();
+      leader = next;
+      leader.traffic += partition.traffic();
+    }
+  }
+
+  private record Undo(Leadership leadership, Broker formerLeader) {}
+
+  private static final Comparator<Broker> BY_TRAFFIC =
+      Comparator.comparingLong(broker -> broker.traffic);
+
+  private final BalancePlanner planner;
+  private final Map<Integer, Broker> brokers = new TreeMap<>();
+  private final List<Leadership> leaderships = new ArrayList<>();
+  private final Deque<Undo> changes = new ArrayDeque<>();
+  private final double average;
+  private final double minGain;
+  private long looksLeft;
+  private long attemptEndsAt;
+
+  /**
+   * @param minGain the share of its traffic that a plan must take off a busy broker
+   */
+  TrafficStep(BalancePlanner planner, double minGain) {
+    this.minGain = minGain;
+    this.planner = planner;
+    planner
+        .open(Comparator.comparingInt(Load::id))
+        .forEach(load -> brokers.put(load.id(), new Broker(load.id())));
+    List<Planned> used =
+        planner.partitions().stream()
+            .filter(one -> one.traffic() > 0 && brokers.containsKey(one.brokers.get(0)))
+            .sorted(Comparator.comparingLong(Planned::traffic).reversed())
+            .toList();
+    double total = used.stream().mapToDouble(Planned::traffic).sum();
+    average = total / Math.max(1, brokers.size());
+    looksLeft = BASE_LOOKS + (long) LOOKS_PER_PARTITION * used.size();
+    for (Planned one : used) {
+      add(one, one.traffic() >= total / used.size() * NEGLIGIBLE);
+    }
+  }
+
+  private void add(Planned one, boolean matters) {
+    Broker leader = Objects.requireNonNull(brokers.get(one.brokers.get(0)));
+    leader.traffic += one.traffic();
+    leader.trafficBefore = leader.traffic;
+    leader.hottest = Objects.requireNonNullElse(leader.hottest, one);
+    if (one.isPinned()) {
+      leader.pinnedTraffic += one.traffic();
+    } else if (matters && !one.isCopied() && one.inSync().contains(leader.id)) {
+      List<Broker> options =
+          one.inSync().stream().map(brokers::get).filter(Objects::nonNull).toList();
+      Leadership leadership = new Leadership(one, leader, options);
+      leaderships.add(leadership);
+      options.forEach(broker -> broker.candidates.add(leadership));
+    }
+  }
+
+  static boolean isBusy(long traffic, double average) {
+    return traffic >= MIN_TRAFFIC && traffic > average * START;
+  }
+
+  /** Changes the plan if that helps. Otherwise, returns why the busy brokers stay busy. */
+  List<Stall> run() {
+    List<Broker> before = busiestFirst();
+    if (before.isEmpty() || !isBusy(before.get(0).traffic, average)) {
+      return List.of();
+    }
+    search();
+    if (!helps(before)) {
+      return before.stream()
+          .filter(one -> one.trafficBefore >= Math.max(MIN_TRAFFIC, average * WORTH_REPORTING))
+          .map(this::explain)
+          .toList();
+    }
+    for (Leadership one : leaderships) {
+      if (one.leader != one.original) {
+        planner.prefer(one.partition, one.leader.id);
+        one.partition.reason =
+            one.original.trafficBefore > average * START
+                ? "broker " + one.original.id + " had " + multiple(one.original.trafficBefore)
+                : "broker " + one.original.id + " made room for the traffic of busier brokers";
+      }
+    }
+    return List.of();
+  }
+
+  private List<Broker> busiestFirst() {
+    return brokers.values().stream().sorted(BY_TRAFFIC.reversed()).toList();
+  }
+
+  /** Compares by rank, because nothing is gained if two brokers merely exchange their loads. */
+  private boolean helps(List<Broker> before) {
+    List<Broker> after = busiestFirst();
+    for (int rank = 0; rank < before.size(); rank++) {
+      long former = before.get(rank).trafficBefore;
+      if (isBusy(former, average) && after.get(rank).traffic <= former * (1 - minGain)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Tries longer chains of changes only when the shorter ones achieve nothing more. */
+  private void search() {
+    long goal = (long) (average * STOP);
+    for (Broker from : busiestFirst()) {
+      shed(from, goal, 0);
+    }
+    int depth = 0;
+    while (depth <= MAX_DEPTH && looksLeft > 0) {
+      boolean improved = false;
+      for (Broker from : busiestFirst()) {
+        improved |= from.traffic > goal && attempt(from, depth);
+      }
+      depth = improved ? 0 : depth + 1;
+    }
+  }
+
+  private boolean attempt(Broker from, int depth) {
+    changes.clear();
+    attemptEndsAt = Math.max(0, looksLeft - LOOKS_PER_ATTEMPT - from.candidates.size());
+    long limit = (long) (from.traffic * (1 - ATTEMPT_GAIN));
+    shed(from, limit, depth);
+    if (from.traffic > limit) {
+      undoTo(0);
+      return false;
+    }
+    return true;
+  }
+
+  /** Gives partitions away until the broker is within the limit. No receiver ends above it. */
+  private void shed(Broker from, long limit, int depth) {
+    for (Leadership one : from.candidates) {
+      if (from.traffic <= limit || looksLeft <= attemptEndsAt) {
+        return;
+      }
+      looksLeft--;
+      if (one.leader == from && !one.isBeingPlaced && one.partition.traffic() <= limit) {
+        one.isBeingPlaced = true;
+        place(one, limit, depth);
+        one.isBeingPlaced = false;
+      }
+    }
+  }
+
+  private void place(Leadership one, long limit, int depth) {
+    Broker from = one.leader;
+    List<Broker> others = new ArrayList<>(one.options);
+    others.remove(from);
+    others.sort(BY_TRAFFIC);
+    int mark = changes.size();
+    for (Broker to : others) {
+      changes.push(new Undo(one, from));
+      one.giveTo(to);
+      if (depth > 0) {
+        shed(to, limit, depth - 1);
+      }
+      if (to.traffic <= limit) {
+        return;
+      }
+      undoTo(mark);
+    }
+  }
+
+  private void undoTo(int size) {
+    while (changes.size() > size) {
+      Undo undo = changes.pop();
+      undo.leadership().giveTo(undo.formerLeader());
+    }
+  }
+
+  private Stall explain(Broker broker) {
+    String busy = "broker " + broker.id + " has " + multiple(broker.trafficBefore);
+    Planned hottest = Objects.requireNonNull(broker.hottest);
+    if (hottest.traffic() > average * START) {
+      String name = hottest.before.topic() + "-" + hottest.before.partition();
+      long percent = Math.round(100.0 * hottest.traffic() / broker.trafficBefore);
+      return new Stall(
+          Cause.HOT_PARTITION,
+          broker.id,
+          hottest.before.topic(),
+          busy + ", and partition " + name + " alone causes " + percent + "% of that");
+    }
+    return broker.pinnedTraffic > average
+        ? new Stall(
+            Cause.PINNED, broker.id, busy + ", and an operator has placed its busy partitions")
+        : new Stall(
+            Cause.NO_OTHER_LEADER,
+            broker.id,
+            busy
+                + ", and no other in-sync replica can lead its partitions without becoming as busy");
+  }
+
+  private String multiple(long traffic) {
+    return String.format(Locale.ROOT, "%.1f times the average traffic", traffic / average);
+  }
+}
