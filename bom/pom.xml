@@ -14,6 +14,25 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${publisher.url}</url>
+  <developers>
+    <developer>
+      <name>${publisher.name}</name>
+      <email>${publisher.email}</email>
+    </developer>
+  </developers>
+  <scm>
+    <url>${publisher.url}</url>
+    <connection>scm:git:${publisher.git.url}</connection>
+    <developerConnection>scm:git:${publisher.git.url}</developerConnection>
+  </scm>
+  <properties>
+    <!-- Only the publisher knows these values. deploy/release replaces the references to them. -->
+    <publisher.name/>
+    <publisher.email/>
+    <publisher.url/>
+    <publisher.git.url/>
+  </properties>
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -68,4 +87,38 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+  <!-- Without a parent, this pom must repeat what deploy/release needs from the root pom. -->
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -9,6 +9,7 @@
   </parent>
   <artifactId>millrace-client</artifactId>
   <name>Millrace :: client</name>
+  <description>The Java client of Millrace: producer, consumer, queues and administration.</description>
 
   <dependencies>
     <dependency>

@@ -81,7 +81,7 @@ jobs:
           name: coverage
           path: system-tests/target/site/jacoco-aggregate
 
-  javadoc:
+  release:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -91,7 +91,14 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: mvn package -Prelease -Dquickly -DskipTests -pl '!bench,!simulation,!system-tests'
+      - name: Check that two builds of a release give the same files
+        run: |
+          deploy/set-version 0.0.0
+          git -c user.name=nightly -c user.email= commit -am 'Set the version for a trial release'
+          deploy/release
+          cp target/release/SHA256SUMS "$RUNNER_TEMP"
+          deploy/release
+          diff "$RUNNER_TEMP/SHA256SUMS" target/release/SHA256SUMS
 
   fuzz:
     runs-on: ubuntu-24.04

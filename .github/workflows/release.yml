@@ -31,23 +31,21 @@ jobs:
           grep -Fx "  <version>$version</version>" pom.xml
           awk -v title="## $version" '/^## / { inside = ($0 == title); next } inside' CHANGELOG.md >"$RUNNER_TEMP/notes.md"
           test -s "$RUNNER_TEMP/notes.md"
-      - name: Build the packages
+      - name: Build the packages and the libraries
+        env:
+          PUBLISHER_NAME: ${{ vars.PUBLISHER_NAME }}
+          PUBLISHER_EMAIL: ${{ vars.PUBLISHER_EMAIL }}
+          PUBLISHER_URL: ${{ vars.PUBLISHER_URL }}
+          PUBLISHER_GIT_URL: ${{ vars.PUBLISHER_GIT_URL }}
+        run: deploy/release
+      - name: Build the image
         run: |
-          ./millrace package
-          mkdir target/release
-          cp target/*.tar.gz target/*.deb target/release
-          tar -xzf "target/millrace-$VERSION.tar.gz" -C target/release --strip-components 1 "millrace-$VERSION/sbom.cdx.json"
-          helm package deploy/helm/millrace --destination target/release
           docker build -f deploy/image/Dockerfile --build-arg "MILLRACE_COMMIT=${GITHUB_SHA:0:8}" -t "millrace:$VERSION" .
           docker save -o "target/release/millrace-$VERSION-image.tar" "millrace:$VERSION"
-      - name: Build the libraries with their sources and Javadoc
-        run: |
-          mvn install -Prelease -Dquickly -DskipTests -pl '!bench,!simulation,!system-tests'
-          tar -czf "target/release/millrace-$VERSION-maven.tar.gz" -C ~/.m2/repository io/millrace
       - name: Draft the release
         working-directory: target/release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          sha256sum -- millrace* sbom.cdx.json >SHA256SUMS
+          sha256sum "millrace-$VERSION-image.tar" >>SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Millrace $VERSION" --notes-file "$RUNNER_TEMP/notes.md" ./*

@@ -3,11 +3,13 @@ package io.millrace.tools.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the launcher builds, packages and records class data. Maven and Java are fakes here. */
+/** The scripts that build, package, release and record class data, with a fake Maven and Java. */
 @Timeout(120)
 final class BuildScriptIT {
 
@@ -25,10 +27,7 @@ final class BuildScriptIT {
   @BeforeEach
   void createClone(@TempDir Path directory) throws IOException {
     clone = directory.resolve("a clone");
-    Files.createDirectories(clone.resolve("deploy"));
-    for (String file : List.of("millrace", "deploy/build", "deploy/package", ".gitattributes")) {
-      Files.copy(Path.of("..", file), clone.resolve(file), COPY_ATTRIBUTES);
-    }
+    copy("millrace", "deploy/build", "deploy/package", ".gitattributes");
     write("pom.xml", "  <version>1.2.3</version>\n");
     for (String file : List.of("README.md", "LICENSE", "docs/README.md", "builds", "trials")) {
       write(file, "");
@@ -159,6 +158,98 @@ final class BuildScriptIT {
     shell("git init -q; git add .; rm millrace; git -c core.autocrlf=true checkout millrace");
 
     assertThat(clone.resolve("millrace")).content().doesNotContain("\r");
+  }
+
+  @Test
+  void twoReleasesOfOneCommit_haveTheSameFiles() throws Exception {
+    commitWhatAReleaseNeeds();
+
+    shell("deploy/release; mv target/release first");
+    shell("touch docs/untracked; umask 077; TZ=Asia/Tokyo deploy/release");
+
+    shell("diff -r first target/release");
+    assertThat(shell("cd first; sha256sum --check SHA256SUMS").lines()).hasSize(5);
+    assertThat(shell("for file in first/*gz; do tar --utc -tvf $file; done").lines())
+        .isNotEmpty()
+        .allMatch(line -> line.contains(" 2020-02-03 04:05"));
+  }
+
+  @Test
+  void release_writesThePublisherIntoItsPoms_andLeavesTheCloneUnchanged() throws Exception {
+    commitWhatAReleaseNeeds();
+
+    shell(
+        """
+        export PUBLISHER_NAME='A & B' PUBLISHER_EMAIL=a@example.org
+        PUBLISHER_URL=https://example.org PUBLISHER_GIT_URL=https://example.org/a.git deploy/release
+        git diff --exit-code
+        """);
+
+    assertThat(shell("tar -xOf target/release/*-maven.tar.gz io/pom.xml"))
+        .contains("<name>A &amp; B</name>", "scm:git:https://example.org/a.git<")
+        .doesNotContain("${publisher");
+    assertThat(shell("dpkg-deb --field target/release/*.deb")).contains("A & B <a@example.org>");
+  }
+
+  @Test
+  void release_refusesAnIncompletePublisher_uncommittedChanges_andASnapshot() throws Exception {
+    commitWhatAReleaseNeeds();
+
+    assertThat(shell("! PUBLISHER_NAME=A deploy/release")).contains("PUBLISHER_EMAIL");
+    assertThat(shell("echo a >README.md; ! deploy/release")).contains("files have changed");
+    write("pom.xml", "  <version>1.2.3-SNAPSHOT</version>\n");
+    assertThat(shell("! deploy/release")).contains("'deploy/set-version 1.2.3'");
+  }
+
+  @Test
+  void onlyAChangeToAReleaseVersion_datesTheChangelog() throws Exception {
+    copy("deploy/set-version", "deploy/helm/millrace/Chart.yaml", "bom/pom.xml");
+    write(
+        "pom.xml",
+        "<artifactId>millrace</artifactId>\n  <version>1.2.3</version>\n<module>bom</module>\n");
+    write("CHANGELOG.md", "## Unreleased\n");
+
+    shell("deploy/set-version 1.2.3; deploy/set-version 1.2.4-SNAPSHOT; ./millrace");
+    assertThat(lines("CHANGELOG.md")).containsExactly("## Unreleased");
+
+    shell("deploy/set-version 1.2.4");
+    assertThat(clone.resolve("CHANGELOG.md")).content().startsWith("## 1.2.4\n\nReleased on 2");
+    assertThat(clone.resolve("tools/target/dist/lib")).doesNotExist();
+  }
+
+  private void commitWhatAReleaseNeeds() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/dpkg-deb")), "a release needs dpkg-deb");
+    copy("deploy/release", "deploy/debian", "deploy/helm/millrace/Chart.yaml", "bom/pom.xml");
+    write(
+        "fakes/bin/mvn",
+        """
+        #!/usr/bin/env bash
+        mkdir -p tools/target/dist/lib ../repository/io
+        touch tools/target/dist/{lib/a.jar,sbom.cdx.json}
+        cp bom/pom.xml ../repository/io
+        pwd >../repository/io/maven-metadata.xml
+        """);
+    shell(
+        """
+        git init -q
+        git add .
+        export GIT_COMMITTER_DATE=2020-02-03T04:05:00Z
+        git -c user.name=A -c user.email=a@example.org commit -qm release
+        """);
+  }
+
+  /** Copies files or directories of this repository into the clone. */
+  private void copy(String... names) throws IOException {
+    Path repository = Path.of("..").toRealPath();
+    for (String name : names) {
+      try (Stream<Path> paths = Files.walk(repository.resolve(name))) {
+        for (Path file : paths.filter(Files::isRegularFile).toList()) {
+          Path target = clone.resolve(repository.relativize(file));
+          Files.createDirectories(target.getParent());
+          Files.copy(file, target, COPY_ATTRIBUTES);
+        }
+      }
+    }
   }
 
   private void write(String name, String content) throws IOException {
