@@ -28,6 +28,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       LinkCommand.class,
       PartitionsCommand.class,
       NodesCommand.class,
+      BalanceCommand.class,
       FullCommand.class,
       SoakCommand.class
     },

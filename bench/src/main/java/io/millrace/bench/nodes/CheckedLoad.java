@@ -16,6 +16,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -33,6 +35,7 @@ public final class CheckedLoad implements AutoCloseable {
   private final Map<Long, Place> acknowledged = new ConcurrentHashMap<>();
   private final AtomicLong next = new AtomicLong();
   private final AtomicLong longestNanos = new AtomicLong();
+  private final Recorder delays = new Recorder(3);
 
   public CheckedLoad(LargeCluster cluster) {
     this.cluster = cluster;
@@ -67,9 +70,13 @@ public final class CheckedLoad implements AutoCloseable {
   }
 
   /** One record a second for each broker. With more, dozens of nodes would overload two cores. */
-  @SuppressWarnings("FutureReturnValueIgnored") // verify() finds a record that was not sent
   public void start() {
-    long interval = 1_000_000_000L / cluster.brokers().size();
+    start(cluster.brokers().size());
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // verify() finds a record that was not sent
+  void start(int recordsPerSecond) {
+    long interval = 1_000_000_000L / recordsPerSecond;
     timer.scheduleAtFixedRate(
         () -> send((int) (next.get() % cluster.partitions())), 0, interval, TimeUnit.NANOSECONDS);
   }
@@ -81,13 +88,20 @@ public final class CheckedLoad implements AutoCloseable {
         new ProducerRecord<>(
             TOPIC, partition, null, ByteBuffer.allocate(100).putLong(number).array()),
         (place, failure) -> {
-          longestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
+          long delay = System.nanoTime() - sent;
+          longestNanos.accumulateAndGet(delay, Math::max);
+          delays.recordValue(delay);
           if (failure == null) {
             acknowledged.put(number, new Place(partition, place.offset()));
           } else {
             System.err.printf("Record %d was not written: %s%n", number, failure);
           }
         });
+  }
+
+  /** The waits for an answer since the last call, in nanoseconds. */
+  Histogram takeDelays() {
+    return delays.getIntervalHistogram();
   }
 
   /** The longest wait for an answer since the last call. */
@@ -114,6 +128,9 @@ public final class CheckedLoad implements AutoCloseable {
       for (int read = 1; left > 0 && read > 0; left -= read) {
         var records = consumer.poll(Duration.ofMinutes(1));
         for (var record : records) {
+          if (record.key() != null) {
+            continue; // BulkLoad wrote this record.
+          }
           var place = new Place(record.partition(), record.offset());
           duplicates += found.put(ByteBuffer.wrap(record.value()).getLong(), place) == null ? 0 : 1;
         }

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Three controllers, brokers with 300 replicas each, and a spare broker for each rack. */
+/** Three controllers, brokers with equally many replicas, and a spare broker for each rack. */
 public final class LargeCluster implements AutoCloseable {
   static final String TOPIC = "large";
   static final int REPLICAS = 3;
@@ -25,9 +25,16 @@ public final class LargeCluster implements AutoCloseable {
   private final Millrace millrace;
   private final Cluster nodes;
   private final int brokerCount;
+  private final int partitions;
 
-  /** Starts nothing yet. */
+  /** Prepares brokers with 300 replicas each, and starts nothing yet. */
   public LargeCluster(Millrace millrace, int brokerCount, Path scratch) throws IOException {
+    this(millrace, brokerCount, PARTITIONS_PER_BROKER * brokerCount, scratch);
+  }
+
+  LargeCluster(Millrace millrace, int brokerCount, int partitions, Path scratch)
+      throws IOException {
+    this.partitions = partitions;
     this.millrace = millrace;
     this.brokerCount = brokerCount;
     this.nodes = new Cluster(new RackedNodes(millrace), RACKS + brokerCount + RACKS, scratch);
@@ -54,7 +61,7 @@ public final class LargeCluster implements AutoCloseable {
   }
 
   int partitions() {
-    return PARTITIONS_PER_BROKER * brokerCount;
+    return partitions;
   }
 
   int activeController() throws Exception {
