@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.api.Internal;
 import io.millrace.health.HealthReport;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -157,6 +158,23 @@ public interface Admin extends AutoCloseable {
       listPartitionReassignments() {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("listPartitionReassignments"));
+  }
+
+  /** Describes the load of the brokers, and what the controller does about it. */
+  @Internal
+  default CompletableFuture<ClusterBalance> describeBalance() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("describeBalance"));
+  }
+
+  /**
+   * Lets the cluster balance the partitions of a topic that an operator has placed, and returns
+   * their number.
+   *
+   * @param validateOnly whether to only count the partitions
+   */
+  @Internal
+  default CompletableFuture<Integer> unpinTopic(String topic, boolean validateOnly) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("unpinTopic"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.api.Internal;
 import java.util.Map;
 
 /**
@@ -11,6 +12,8 @@ import java.util.Map;
  * @param scrubPercent the progress of the current background check for corrupt data, 0 to 100; -1
  *     if the check is off or the broker does not report it
  * @param sizes size in bytes of each replica in the directory
+ * @param arrivals the replicas that the broker is moving here from its other directories, each with
+ *     the reason; the reason is empty if a client asked for the move
  */
 public record LogDirectory(
     String path,
@@ -18,7 +21,8 @@ public record LogDirectory(
     long totalBytes,
     long usableBytes,
     int scrubPercent,
-    Map<TopicPartition, Long> sizes) {
+    Map<TopicPartition, Long> sizes,
+    @Internal Map<TopicPartition, String> arrivals) {
 
   /** The free space at which a node uses a full directory again. */
   private static final long ROOM_TO_GO_ON = 64L << 20;
@@ -36,8 +40,21 @@ public record LogDirectory(
     this(path, failed, totalBytes, usableBytes, -1, sizes);
   }
 
+  /** A directory to which no replica is moving. */
+  public LogDirectory(
+      String path,
+      boolean failed,
+      long totalBytes,
+      long usableBytes,
+      int scrubPercent,
+      Map<TopicPartition, Long> sizes) {
+    this(path, failed, totalBytes, usableBytes, scrubPercent, sizes, Map.of());
+  }
+
+  @Internal
   public LogDirectory {
     sizes = Map.copyOf(sizes);
+    arrivals = Map.copyOf(arrivals);
   }
 
   /**

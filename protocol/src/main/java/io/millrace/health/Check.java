@@ -183,6 +183,12 @@ public enum Check {
       "A drain or the rebuild of lost replicas cannot finish.",
       "Start or add a broker, or free space on one.",
       "millrace broker list"),
+  DISK_BALANCE(
+      Severity.WARNING,
+      "filling brokers that no move helps",
+      "Their replicas stay where they are, and producers are refused if a disk fills.",
+      "Add space, add a broker, or lower the retention of large topics.",
+      "millrace reassign status --why"),
   DRAIN_BLOCKED(
       Severity.WARNING,
       "partitions that cannot leave a draining broker",
@@ -392,6 +398,12 @@ public enum Check {
       "They are unavailable when that rack fails.",
       "Spread them over the racks.",
       "millrace reassign plan"),
+  TRAFFIC_BALANCE(
+      Severity.NOTICE,
+      "busy brokers that no move helps",
+      "These brokers reach their limits before the others do.",
+      "Spread the busiest records over more partitions or keys, or add replicas so that other brokers can lead.",
+      "millrace reassign status --why"),
   MIN_ISR_LOW(
       Severity.NOTICE,
       "replicated partitions that need only one replica in sync",

@@ -73,6 +73,7 @@ class CommandLineTest {
           "reassign status",
           "reassign throttle",
           "reassign cancel",
+          "reassign unpin",
           "secure",
           "secure check",
           "secure invite",

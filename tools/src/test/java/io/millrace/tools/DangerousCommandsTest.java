@@ -59,7 +59,7 @@ class DangerousCommandsTest {
           queue: create
           quorum: remove replace
           quotas: remove set
-          reassign: apply cancel
+          reassign: apply cancel unpin
           schemas: import
           secure: advance finish renew
           topics: undelete

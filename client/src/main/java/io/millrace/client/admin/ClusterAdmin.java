@@ -5,6 +5,7 @@ import io.millrace.client.BrokerClock;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.Caller;
 import io.millrace.client.ClientConfig;
+import io.millrace.client.ClusterBalance;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
@@ -114,6 +115,7 @@ public final class ClusterAdmin implements Admin {
   private final ClockOperations clocks;
   private final LinkOperations links;
   private final ReassignmentOperations reassignments;
+  private final BalanceOperations balance;
   private final VoterOperations voters;
   private final ConfigOperations configs;
   private final QuotaOperations quotas;
@@ -138,6 +140,7 @@ public final class ClusterAdmin implements Admin {
     this.clocks = new ClockOperations(new PrivateCalls(cluster, timeoutNanos));
     this.links = new LinkOperations(new PrivateCalls(cluster, timeoutNanos));
     this.reassignments = new ReassignmentOperations(cluster, timeoutNanos);
+    this.balance = new BalanceOperations(new PrivateCalls(cluster, timeoutNanos));
     this.voters = new VoterOperations(cluster, timeoutNanos);
     this.configs = new ConfigOperations(cluster, timeoutNanos);
     this.quotas = new QuotaOperations(cluster, timeoutNanos);
@@ -241,6 +244,16 @@ public final class ClusterAdmin implements Admin {
   public CompletableFuture<Map<TopicPartition, PartitionReassignment>>
       listPartitionReassignments() {
     return counted(reassignments.list());
+  }
+
+  @Override
+  public CompletableFuture<ClusterBalance> describeBalance() {
+    return counted(balance.describe());
+  }
+
+  @Override
+  public CompletableFuture<Integer> unpinTopic(String topic, boolean validateOnly) {
+    return counted(balance.unpin(topic, validateOnly));
   }
 
   @Override

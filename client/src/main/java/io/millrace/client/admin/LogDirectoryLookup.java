@@ -44,19 +44,20 @@ final class LogDirectoryLookup {
     return results;
   }
 
-  private static List<LogDirectory> read(DescribeLogDirsResponse answer) {
+  static List<LogDirectory> read(DescribeLogDirsResponse answer) {
     Answers.require(answer.errorCode(), null, "describeLogDirectories");
     List<LogDirectory> directories = new ArrayList<>();
     for (DescribeLogDirsResult one : answer.results()) {
       Map<TopicPartition, Long> sizes = new HashMap<>();
+      Map<TopicPartition, String> arrivals = new HashMap<>();
       for (DescribeLogDirsTopic topic : one.topics()) {
         for (DescribeLogDirsPartition partition : topic.partitions()) {
+          var id = new TopicPartition(topic.name(), partition.partitionIndex());
           if (partition.isFutureKey()) {
-            continue; // an unfinished copy of a replica in another directory
+            arrivals.put(id, partition.moveReason());
+          } else {
+            sizes.put(id, partition.partitionSize());
           }
-          sizes.put(
-              new TopicPartition(topic.name(), partition.partitionIndex()),
-              partition.partitionSize());
         }
       }
       directories.add(
@@ -66,7 +67,8 @@ final class LogDirectoryLookup {
               one.totalBytes(),
               one.usableBytes(),
               one.scrubPercent(),
-              sizes));
+              sizes,
+              arrivals));
     }
     directories.sort(Comparator.comparing(LogDirectory::path));
     return List.copyOf(directories);

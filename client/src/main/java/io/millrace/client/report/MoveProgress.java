@@ -22,6 +22,7 @@ public record MoveProgress(
     long bytesCopied,
     long bytesToCopy,
     List<String> waitsFor) {
+  static final String REQUESTED = "requested by a client";
 
   /** All moves in progress, in the order of their partitions. */
   public static CompletableFuture<List<MoveProgress>> read(Admin admin) {
@@ -56,7 +57,7 @@ public record MoveProgress(
   }
 
   public String reason() {
-    return move.reason().isEmpty() ? "requested by a client" : move.reason();
+    return move.reason().isEmpty() ? REQUESTED : move.reason();
   }
 
   private static List<String> missing(

@@ -50,8 +50,10 @@ public record BalanceStatus(
     HOT_PARTITION,
     /** The other replicas of the busy partitions are on busy brokers, or there are none. */
     NO_OTHER_LEADER,
-    /** An operator has placed the partitions that would have to move. */
-    PINNED
+    /** An operator has placed the replicas that would have to leave the full broker. */
+    PINNED_REPLICAS,
+    /** An operator has placed the partitions whose leaders would have to change. */
+    PINNED_LEADERS
   }
 
   /** A partition that has got another preferred leader. */

@@ -196,7 +196,7 @@ final class DiskStep {
     stalls.add(
         pinned > helpful
             ? new Stall(
-                Cause.PINNED,
+                Cause.PINNED_REPLICAS,
                 from.id(),
                 fullness(from) + ", and an operator has placed the replicas that could move")
             : new Stall(

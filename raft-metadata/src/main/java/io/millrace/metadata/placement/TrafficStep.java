@@ -262,7 +262,9 @@ final class TrafficStep {
     }
     return broker.pinnedTraffic > average
         ? new Stall(
-            Cause.PINNED, broker.id, busy + ", and an operator has placed its busy partitions")
+            Cause.PINNED_LEADERS,
+            broker.id,
+            busy + ", and an operator has placed its busy partitions")
         : new Stall(
             Cause.NO_OTHER_LEADER,
             broker.id,

@@ -56,6 +56,8 @@ public final class Operations {
           new Operation<>(74, EndPromotion.class, Result.class),
           new Operation<>(75, DeleteFormerSource.class, Result.class),
           new Operation<>(79, UpdateLedger.class, Result.class),
+          new Operation<>(80, DescribeBalance.class, DescribeBalance.Response.class),
+          new Operation<>(81, UnpinTopic.class, UnpinTopic.Response.class),
           new Operation<>(30, CreateAcls.class, Result.class),
           new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),
           new Operation<>(29, CommitRemoteLog.class, Result.class));

@@ -112,7 +112,7 @@ class LoadBalancingTest {
     assertThat(busyLeaders()).containsOnly(FIRST);
     assertThat(cluster.leader().balance().stalls())
         .extracting(Stall::cause)
-        .containsExactly(Cause.PINNED, Cause.PINNED);
+        .containsExactly(Cause.PINNED_REPLICAS, Cause.PINNED_LEADERS);
   }
 
   @Test

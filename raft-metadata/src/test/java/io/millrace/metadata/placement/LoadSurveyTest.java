@@ -235,7 +235,10 @@ class LoadSurveyTest {
 
       assertThat(AutomaticMoves.start(cluster.image, plannedEarlier)).isEmpty();
       assertThat(cluster.look().moves()).isEmpty();
-      assertThat(cluster.look().stalls()).allMatch(stall -> stall.cause() == Cause.PINNED);
+      assertThat(cluster.look().stalls())
+          .allMatch(
+              stall ->
+                  stall.cause() == Cause.PINNED_REPLICAS || stall.cause() == Cause.PINNED_LEADERS);
 
       cluster.apply(AutomaticMoves.release(cluster.image, cluster.topic()));
       assertThat(cluster.settle()).isNotEmpty();

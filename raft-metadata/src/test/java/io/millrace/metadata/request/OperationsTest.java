@@ -19,6 +19,7 @@ import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
+import io.millrace.metadata.placement.BalanceStatus;
 import io.millrace.metadata.placement.DiskUse;
 import io.millrace.metadata.placement.LogExtent;
 import io.millrace.metadata.record.LogEnd;
@@ -201,6 +202,17 @@ class OperationsTest {
                     List.of(new QuorumStatus.Voter(1, "i", "h", 9093, -1, -1, 7))))),
         new Example<>(new ClaimStorage("cluster/owners/000000.a.b", true), ERROR),
         new Example<>(new HoldStorage(StorageHold.RESTORE), ERROR),
+        new Example<>(new UnpinTopic("t", true), new UnpinTopic.Response(ERROR, 2)),
+        new Example<>(
+            new DescribeBalance(),
+            new DescribeBalance.Response(
+                new BalanceStatus(
+                    List.of(
+                        new BalanceStatus.BrokerLoad(1, new DiskUse(2, 3), 0L),
+                        new BalanceStatus.BrokerLoad(2, null, null)),
+                    List.of(
+                        new BalanceStatus.Stall(BalanceStatus.Cause.HOT_PARTITION, 1, "t", "hot")),
+                    List.of(new BalanceStatus.LeaderMove("t", 0, 1, 2, "busy", 3))))),
         new Example<>(
             new ReplaceRemoteLog(new Uuid(1, 2), 3, 4, new RemoteLog(9, "m", 5, 6, 7, 8), 7),
             ERROR),

@@ -8,6 +8,7 @@ import io.millrace.health.Finding;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.metadata.MetadataNode;
+import io.millrace.metadata.placement.BalanceStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,24 @@ public record VoterFindings(int nodeId, MetadataNode metadata) implements NodeFi
               stuck,
               "No running broker has room for " + Phrases.count(stuck, "partition")));
     }
+    metadata.balance().stalls().forEach(stall -> out.accept(finding(stall)));
+  }
+
+  /** Only a lack of space is a warning, because one busy partition is normal in many clusters. */
+  static Finding finding(BalanceStatus.Stall stall) {
+    Subject subject = Subject.ofReplica(stall.broker(), stall.topic());
+    String cause = Phrases.capitalized(stall.reason());
+    return switch (stall.cause()) {
+      case NO_ROOM -> Check.DISK_BALANCE.found(subject, cause);
+      case HOT_PARTITION, NO_OTHER_LEADER -> Check.TRAFFIC_BALANCE.found(subject, cause);
+      case PINNED_REPLICAS -> withAdviceOnPins(Check.DISK_BALANCE.found(subject, cause));
+      case PINNED_LEADERS -> withAdviceOnPins(Check.TRAFFIC_BALANCE.found(subject, cause));
+    };
+  }
+
+  private static Finding withAdviceOnPins(Finding finding) {
+    return finding.withAdvice(
+        "Move the pinned partitions yourself, or unpin them.", "millrace reassign unpin --dry-run");
   }
 
   /** Keeps this node's status current until the loop ends. Call it on the loop. */

@@ -74,6 +74,10 @@ final class PlanOptions {
     }
   }
 
+  boolean namesBrokers() {
+    return !brokers.isEmpty();
+  }
+
   boolean lowers() {
     return lower;
   }

@@ -131,12 +131,17 @@ final class ReassignApplyCommand implements Callable<Integer> {
       Admin admin, Map<TopicPartition, List<Integer>> targets, Set<TopicPartition> moving) {
     Map<TopicPartition, Optional<List<Integer>>> requests = new TreeMap<>();
     targets.forEach((partition, target) -> requests.put(partition, Optional.of(target)));
+    Pins pins = new Pins(cluster, admin, console);
+    List<String> topics = targets.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    boolean isOperatorsChoice = file != null || options.namesBrokers();
+    List<String> unpinned = isOperatorsChoice ? List.of() : pins.topicsWithoutPins(topics);
     setThrottle(admin);
     Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, requests);
     if (throttle != null && !cluster.await(admin.listPartitionReassignments()).isEmpty()) {
       setThrottle(admin); // it was removed if other moves ended just before these began
     }
     MoveRequests.print(console, refused);
+    pins.remove(unpinned);
     if (refused.size() < targets.size() && !noWait) {
       Set<TopicPartition> all = new HashSet<>(targets.keySet());
       all.addAll(moving);

@@ -114,7 +114,9 @@ final class ReassignCancelCommand implements Callable<Integer> {
 
   private void explainRestart(String reason) {
     console.say("The cluster started these moves because " + reason + ".");
-    console.say("It will start them again if that is still the case.");
+    console.say("It will start the moves of a drain or a repair again.");
+    console.say(
+        "To see which partitions now stay where they are: millrace reassign unpin --dry-run");
     console.say(
         "'millrace broker cordon' stops filling a new broker; 'broker uncordon' stops a drain.");
   }

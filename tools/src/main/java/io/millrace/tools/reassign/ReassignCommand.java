@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       ReassignStatusCommand.class,
       ReassignThrottleCommand.class,
       ReassignCancelCommand.class,
+      ReassignUnpinCommand.class,
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -1,11 +1,15 @@
 package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
+import io.millrace.client.ClusterBalance;
+import io.millrace.client.MillraceException;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.DiskMove;
 import io.millrace.client.report.DiskReport;
 import io.millrace.client.report.MoveProgress;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.ByteCount;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,7 +44,10 @@ final class ReassignStatusCommand implements Callable<Integer> {
   @Option(names = "--wait", description = "Show the progress until all moves have ended.")
   private boolean wait;
 
-  @Option(names = "--why", description = "Show the reason for each move.")
+  @Option(
+      names = "--why",
+      description =
+          "Show the reasons, the moves of leaders and between disks, and each broker's load.")
   private boolean why;
 
   @Override
@@ -47,9 +55,6 @@ final class ReassignStatusCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       Map<TopicPartition, PartitionReassignment> moving =
           new TreeMap<>(cluster.await(admin.listPartitionReassignments()));
-      if (wait && why && console.json()) {
-        console.warn("--why has no effect with --wait and --json");
-      }
       // The cluster starts the moves of a drain or a new broker a few at a time.
       while (wait && !moving.isEmpty()) {
         if (why && !console.json()) {
@@ -58,20 +63,42 @@ final class ReassignStatusCommand implements Callable<Integer> {
         new ProgressWatch(cluster, console, admin, moving.keySet()).untilDone();
         moving = new TreeMap<>(cluster.await(admin.listPartitionReassignments()));
       }
-      if (moving.isEmpty()) {
-        console.say("No partition is being moved.");
-        if (console.json()) {
-          console.printJson(Map.of("partitions", List.of()));
-        }
+      if (console.json()) {
+        Map<String, Object> answer = new LinkedHashMap<>();
+        answer.put("partitions", moving.isEmpty() ? List.of() : json(moving, view(admin, moving)));
+        balance(admin).ifPresent(report -> answer.putAll(report.json()));
+        console.printJson(answer);
         return ExitCode.OK;
       }
-      ClusterView view = view(admin, moving);
-      if (console.json()) {
-        console.printJson(json(moving, view));
+      if (moving.isEmpty()) {
+        console.say(
+            why
+                ? "No partition is being moved to another broker."
+                : "No partition is being moved.");
       } else {
-        print(admin, moving, view);
+        print(admin, moving, view(admin, moving));
       }
+      balance(admin).ifPresent(report -> report.print(console.out(), System.currentTimeMillis()));
       return ExitCode.OK;
+    }
+  }
+
+  private Optional<BalanceReport> balance(Admin admin) {
+    if (!why) {
+      return Optional.empty();
+    }
+    var brokers = cluster.await(admin.describeCluster()).brokers();
+    DiskReport disks = cluster.await(DiskReport.read(admin, brokers));
+    return Optional.of(new BalanceReport(askController(admin), DiskMove.of(disks)));
+  }
+
+  /** A failure is only a warning, because Kafka and older releases can still list their moves. */
+  private ClusterBalance askController(Admin admin) {
+    try {
+      return cluster.await(admin.describeBalance());
+    } catch (MillraceException | CommandFailure e) {
+      console.warn("the load of the brokers is unknown: " + e.getMessage());
+      return new ClusterBalance(List.of(), List.of(), List.of());
     }
   }
 
@@ -120,7 +147,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
     return brokers.isEmpty() ? "-" : PlanReport.ids(brokers);
   }
 
-  private static Map<String, Object> json(
+  private static List<Map<String, Object>> json(
       Map<TopicPartition, PartitionReassignment> moving, ClusterView view) {
     List<Map<String, Object>> partitions = new ArrayList<>();
     for (MoveProgress progress : MoveProgress.of(moving, view.report())) {
@@ -137,6 +164,6 @@ final class ReassignStatusCommand implements Callable<Integer> {
       one.put("bytesToCopy", progress.bytesToCopy());
       partitions.add(one);
     }
-    return Map.of("partitions", partitions);
+    return partitions;
   }
 }

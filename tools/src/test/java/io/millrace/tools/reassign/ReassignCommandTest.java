@@ -132,6 +132,39 @@ class ReassignCommandTest {
     assertThat(ReassignApplyCommand.lasting(() -> difference, () -> {})).isEqualTo(difference);
   }
 
+  @Test
+  void chosenPlacement_staysPinnedUntilItIsUnpinned() {
+    create("placed", "1:2,2:3");
+
+    assertThat(refusal("reassign unpin placed absent")).contains("absent");
+    assertThat(run("reassign unpin --dry-run")).contains("Would unpin 2 partitions of placed.");
+    assertThat(run("reassign unpin placed --json")).contains("{\"unpinned\":{\"placed\":2}}");
+    assertThat(run("reassign unpin placed")).contains("Found no pinned partitions.");
+  }
+
+  @Test
+  void planThatOnlyBalances_pinsNothing_butAChoiceOfBrokersDoes() {
+    create("uneven", "1:2,1:2,1:2");
+    run("reassign unpin uneven");
+
+    assertThat(run("reassign apply -t uneven")).doesNotContain("Nothing needs to move");
+    assertThat(run("reassign unpin uneven")).contains("Found no pinned partitions.");
+
+    create("chosen", "1:2");
+    run("reassign unpin chosen");
+    run("reassign apply -t chosen --brokers 2,3");
+    assertThat(run("reassign unpin chosen")).contains("Unpinned 1 partition of chosen.");
+  }
+
+  @Test
+  void status_showsTheLoadOfTheBrokers_onlyWithWhy() {
+    Await.eventually(
+        () -> assertThat(run("reassign status --why")).containsPattern("DISK USE +TRAFFIC\\s+1 "));
+    assertThat(run("reassign status --why --json"))
+        .contains("\"partitions\":", "\"brokers\":", "\"leaderMoves\":[]");
+    assertThat(run("reassign status --json")).doesNotContain("brokers");
+  }
+
   private static void create(String topic, String assignment) {
     run("topics create " + topic + " --replica-assignment " + assignment);
     awaitReplicas(topic, assignment);

@@ -107,6 +107,7 @@ public final class ClusterRoutes {
             ApiKey.REMOVE_RAFT_VOTER,
             RemoveRaftVoterRequest.class,
             new RemoveRaftVoterHandler(controller)));
+    routes.addAll(new BalanceHandlers(controller).routes());
     return routes;
   }
 }

@@ -1,0 +1,93 @@
+package io.millrace.server.handler.cluster;
+
+import io.millrace.metadata.placement.BalanceStatus;
+import io.millrace.metadata.placement.DiskUse;
+import io.millrace.metadata.request.DescribeBalance;
+import io.millrace.metadata.request.Result;
+import io.millrace.metadata.request.UnpinTopic;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.DescribeBalanceRequest;
+import io.millrace.protocol.message.DescribeBalanceResponse;
+import io.millrace.protocol.message.DescribeBalanceResponse.DescribedLeaderMove;
+import io.millrace.protocol.message.DescribeBalanceResponse.DescribedLoad;
+import io.millrace.protocol.message.UnpinTopicRequest;
+import io.millrace.protocol.message.UnpinTopicResponse;
+import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.handler.Route;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Forwards the requests about automatic balancing to the active controller. */
+record BalanceHandlers(ControllerCalls controller) {
+  private static final int READ_TIMEOUT_MS = 3_000;
+  private static final int CHANGE_TIMEOUT_MS = 15_000;
+  private static final int UNKNOWN = -1;
+
+  List<Route<?>> routes() {
+    return List.of(
+        Route.of(ApiKey.DESCRIBE_BALANCE, DescribeBalanceRequest.class, this::describe),
+        Route.of(ApiKey.UNPIN_TOPIC, UnpinTopicRequest.class, this::unpin));
+  }
+
+  private CompletableFuture<Reply> describe(
+      RequestContext context, DescribeBalanceRequest request) {
+    return controller.send(
+        context,
+        new DescribeBalance(),
+        READ_TIMEOUT_MS,
+        answer -> Reply.of(response(answer.status(), context.permissions()::sees)),
+        failure -> Reply.of(request.failed(failure.error(), String.valueOf(failure.message()))));
+  }
+
+  /** Leaves out the entries that name a topic which the client may not describe. */
+  static DescribeBalanceResponse response(BalanceStatus status, Predicate<String> isVisible) {
+    return DescribeBalanceResponse.builder()
+        .brokers(status.brokers().stream().map(BalanceHandlers::load).toList())
+        .stalls(
+            status.stalls().stream()
+                .filter(stall -> stall.topic().isEmpty() || isVisible.test(stall.topic()))
+                .map(BalanceStatus.Stall::reason)
+                .toList())
+        .leaderMoves(
+            status.leaderMoves().stream()
+                .filter(move -> isVisible.test(move.topic()))
+                .map(BalanceHandlers::leaderMove)
+                .toList())
+        .build();
+  }
+
+  private static DescribedLoad load(BalanceStatus.BrokerLoad load) {
+    DiskUse disk = load.disk();
+    Long traffic = load.bytesPerSecond();
+    return new DescribedLoad(
+        load.broker(),
+        disk == null ? UNKNOWN : disk.percent(),
+        traffic == null ? UNKNOWN : traffic);
+  }
+
+  private static DescribedLeaderMove leaderMove(BalanceStatus.LeaderMove move) {
+    return new DescribedLeaderMove(
+        move.topic(), move.partition(), move.from(), move.to(), move.reason(), move.wallMillis());
+  }
+
+  private CompletableFuture<Reply> unpin(RequestContext context, UnpinTopicRequest request) {
+    return controller.send(
+        context,
+        new UnpinTopic(request.topic(), request.validateOnly()),
+        CHANGE_TIMEOUT_MS,
+        answer -> unpinned(answer.result(), answer.partitions()),
+        failure -> unpinned(failure, 0));
+  }
+
+  private static Reply unpinned(Result result, int partitions) {
+    return Reply.of(
+        UnpinTopicResponse.builder()
+            .errorCode(result.error().code())
+            .errorMessage(result.message())
+            .partitions(partitions)
+            .build());
+  }
+}

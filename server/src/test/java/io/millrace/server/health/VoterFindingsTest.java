@@ -1,0 +1,33 @@
+package io.millrace.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.health.Finding;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Subject;
+import io.millrace.metadata.placement.BalanceStatus.Cause;
+import io.millrace.metadata.placement.BalanceStatus.Stall;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VoterFindingsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "NO_ROOM, disk-balance, DEGRADED",
+    "HOT_PARTITION, traffic-balance, HEALTHY",
+    "NO_OTHER_LEADER, traffic-balance, HEALTHY",
+    "PINNED_REPLICAS, disk-balance, DEGRADED",
+    "PINNED_LEADERS, traffic-balance, HEALTHY"
+  })
+  void brokerThatNoMoveHelps_isReported_butStopsNoMaintenance(
+      Cause cause, String check, HealthReport.Status status) {
+    Finding finding = VoterFindings.finding(new Stall(cause, 2, "orders", "broker 2 is loaded"));
+    var report = new HealthReport(List.of(finding));
+
+    assertThat(finding.kind().check()).isEqualTo(check);
+    assertThat(finding.subject()).isEqualTo(Subject.ofReplica(2, "orders"));
+    assertThat(report.status()).isEqualTo(status);
+    assertThat(report.hasFaults()).isFalse();
+  }
+}
