@@ -9,6 +9,7 @@ import io.millrace.client.LogDirectory;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.report.ClusterHealth;
+import io.millrace.client.report.DiskMove;
 import io.millrace.client.report.DiskReport;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
@@ -40,6 +41,7 @@ final class ClusterRoutes {
       @Nullable Integer leaderless,
       @Nullable Integer underReplicated,
       List<Node> nodes,
+      List<DiskMove> diskMoves,
       @Nullable Quorum quorum) {}
 
   record Node(
@@ -97,6 +99,7 @@ final class ClusterRoutes {
             .sorted(Comparator.comparingInt(BrokerInfo::id))
             .map(broker -> node(broker, health, isUp(broker.id(), request, report)))
             .toList(),
+        DiskMove.of(health.disks()),
         quorum.map(ClusterRoutes::quorum).orElse(null));
   }
 

@@ -35,6 +35,7 @@ final class MoveRoutes {
   private MoveRoutes() {}
 
   static void addTo(Router router) {
+    router.get("/api/v1/balance", request -> request.caller().admin().describeBalance().join());
     router.get("/api/v1/moves", MoveRoutes::list);
     router.put("/api/v1/moves/{topic}/{partition}", MoveRoutes::start);
     router.delete(

@@ -1,5 +1,6 @@
 package io.millrace.console.monitor;
 
+import io.millrace.api.Internal;
 import io.millrace.server.metrics.Durations;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -16,14 +17,25 @@ import org.jspecify.annotations.Nullable;
  * @param times the end of each step, in seconds since the epoch
  * @param series a value for each time; null where it is unknown
  * @param missingNodes brokers that are not included
+ * @param nodes the current traffic of each broker that has measured its traffic
  */
 public record Charts(
     int stepSeconds,
     List<BigInteger> times,
     Map<String, List<@Nullable Double>> series,
-    List<Integer> missingNodes) {
+    List<Integer> missingNodes,
+    @Internal List<NodeTraffic> nodes) {
   /** A step is shown when all brokers have had time to sample it. */
   private static final long SETTLE_MILLIS = 3_000;
+
+  /** Creates charts without the traffic of single brokers. */
+  public Charts(
+      int stepSeconds,
+      List<BigInteger> times,
+      Map<String, List<@Nullable Double>> series,
+      List<Integer> missingNodes) {
+    this(stepSeconds, times, series, missingNodes, List.of());
+  }
 
   /**
    * @param brokers the {@link BrokerHistory#rows} of each broker
@@ -35,10 +47,16 @@ public record Charts(
             .map(Map.Entry::getKey)
             .sorted()
             .toList();
-    Charts charts =
-        new Charts(BrokerHistory.STEP_SECONDS, new ArrayList<>(), new LinkedHashMap<>(), missing);
-    int columns = BrokerHistory.COLUMNS.size();
     long last = BrokerHistory.stepAt(wallMillis - SETTLE_MILLIS);
+    List<NodeTraffic> nodes =
+        brokers.entrySet().stream()
+            .sorted(Map.Entry.comparingByKey())
+            .flatMap(one -> NodeTraffic.of(one.getKey(), one.getValue(), last).stream())
+            .toList();
+    Charts charts =
+        new Charts(
+            BrokerHistory.STEP_SECONDS, new ArrayList<>(), new LinkedHashMap<>(), missing, nodes);
+    int columns = BrokerHistory.COLUMNS.size();
     for (long step = last - BrokerHistory.STEPS + 1; step <= last; step++) {
       double[] sums = sums(brokers.values(), Long.toString(step));
       // A long would be sent as a string.

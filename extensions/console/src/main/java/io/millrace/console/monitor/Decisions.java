@@ -164,6 +164,10 @@ final class Decisions {
 
   private static @Nullable Notice ofPartition(
       JsonNode before, JsonNode after, ControllerEvent event) {
+    if (event == ControllerEvent.BALANCE_TRAFFIC) {
+      return new Notice(
+          "leader", "Changed the preferred leader of %s", "The traffic of the brokers was uneven.");
+    }
     String moving = after.path("reassignmentReason").asText("");
     String moved = before.path("reassignmentReason").asText("");
     if (!moving.equals(moved)) {

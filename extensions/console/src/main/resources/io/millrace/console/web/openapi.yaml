@@ -831,6 +831,14 @@ paths:
       responses:
         "204": { description: Done }
         default: { $ref: "#/components/responses/Failure" }
+  /balance:
+    get:
+      operationId: getBalance
+      tags: [Moves]
+      summary: "The load of the brokers, and what the controller does about it"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Balance" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /moves:
     get:
       operationId: listMoves
@@ -1259,7 +1267,7 @@ components:
         readOnly: { type: boolean, description: Whether this node refuses all changes }
     Cluster:
       type: object
-      required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, quorum]
+      required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, diskMoves, quorum]
       properties:
         id: { type: [string, "null"] }
         status: { type: string, enum: [healthy, unknown, degraded, critical] }
@@ -1269,6 +1277,7 @@ components:
         leaderless: { type: [integer, "null"] }
         underReplicated: { type: [integer, "null"] }
         nodes: { type: array, items: { $ref: "#/components/schemas/Node" } }
+        diskMoves: { type: array, items: { $ref: "#/components/schemas/DiskMove" } }
         quorum:
           anyOf: [{ $ref: "#/components/schemas/Quorum" }, { type: "null" }]
           description: Null if it does not answer. The numbers of leaderless and under-replicated partitions are then unknown
@@ -1341,12 +1350,21 @@ components:
         lag: { type: string, format: int64, description: Entries behind the leader }
     History:
       type: object
-      required: [stepSeconds, times, series, missingNodes]
+      required: [stepSeconds, times, series, missingNodes, nodes]
       properties:
         stepSeconds: { type: integer }
         times: { type: array, items: { type: number }, description: Seconds since the epoch }
         series: { $ref: "#/components/schemas/Series" }
         missingNodes: { type: array, items: { type: integer } }
+        nodes: { type: array, items: { $ref: "#/components/schemas/NodeTraffic" } }
+    NodeTraffic:
+      type: object
+      description: What clients wrote to one broker and read from it in the last minute
+      required: [node, bytesIn, bytesOut]
+      properties:
+        node: { type: integer }
+        bytesIn: { type: number, description: Per second }
+        bytesOut: { type: number, description: Per second }
     Series:
       type: object
       required: [bytesIn, bytesOut, recordsIn, errors, produceP50, produceP99, lag, queueDepth]
@@ -1816,6 +1834,40 @@ components:
         ageMs: { type: [string, "null"], format: int64 }
         timeoutMs: { type: string, format: int64 }
         partitions: { type: object, additionalProperties: { type: array, items: { type: integer } } }
+    Balance:
+      type: object
+      required: [brokers, stalls, leaderMoves]
+      properties:
+        brokers: { type: array, items: { $ref: "#/components/schemas/BrokerLoad" } }
+        stalls: { type: array, items: { type: string }, description: Why no move helps a full or busy broker }
+        leaderMoves: { type: array, items: { $ref: "#/components/schemas/LeaderMove" }, description: Newest first }
+    BrokerLoad:
+      type: object
+      required: [broker, diskPercent, bytesPerSecond]
+      properties:
+        broker: { type: integer }
+        diskPercent: { type: [integer, "null"], description: Of the size of the logs plus the free space }
+        bytesPerSecond: { type: [string, "null"], format: int64, description: Averaged over auto.rebalance.window.ms }
+    DiskMove:
+      type: object
+      description: A replica that is moving to another directory of its broker
+      required: [topic, partition, broker, directory, reason]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        broker: { type: integer }
+        directory: { type: string }
+        reason: { type: string }
+    LeaderMove:
+      type: object
+      required: [topic, partition, from, to, reason, timeMs]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        from: { type: integer }
+        to: { type: integer }
+        reason: { type: string }
+        timeMs: { type: string, format: int64 }
     Move:
       type: object
       required: [topic, partition, adding, removing, bytesCopied, bytesToCopy, waitsFor, reason]

@@ -51,6 +51,7 @@ class ApiIT {
           assertThat(state.at("/quorum/voters")).hasSize(3);
           assertThat(state.at("/nodes/2/disks/0/logBytes").asLong()).isPositive();
           assertThat(api.get("/history").get("times")).isNotEmpty();
+          assertThat(api.get("/balance").get("brokers")).hasSize(3);
         });
     assertThat(api.get("/decisions?limit=1").get("decisions")).hasSizeLessThan(2);
     assertThat(api.get("/session").get("node").asInt()).isEqualTo(1);

@@ -42,6 +42,20 @@ class ChartsTest {
   }
 
   @Test
+  void trafficOfABroker_isTheMeanOfItsLastMinute_andUnknownWithoutRecentSamples() {
+    metrics.traffic().producedBytes().add(1_000_000);
+    step(1);
+    Map<String, String> outdated = Map.copyOf(history.rows());
+    metrics.traffic().consumedBytes().add(3_000);
+    IntStream.range(0, 6).forEach(i -> step(1));
+
+    Charts charts =
+        Charts.of(Map.of(1, history.rows(), 2, outdated, 3, Map.of()), clock.wallMillis() + 3_000);
+
+    assertThat(charts.nodes()).containsExactly(new NodeTraffic(1, 100, 50));
+  }
+
+  @Test
   void timeBeforeTheStart_isUnknownInsteadOfZero() {
     step(1);
 

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.SlowMark;
 import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.ValueText;
+import io.millrace.metadata.request.ControllerEvent;
 import io.millrace.metadata.request.ReadMetadata;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,15 @@ class DecisionsTest {
             "Elected an out-of-sync leader for 1 partition: No in-sync replica was available. Records may be lost.",
             "Broker 2 is out of sync in 1 partition: It did not keep up with the leader.",
             "Began to move at least 2 partitions: Broker 4 joined.");
+  }
+
+  @Test
+  void newPreferredLeader_isExplainedByTheTraffic() {
+    change(1, "controller", ControllerEvent.BALANCE_TRAFFIC.operation(), "{'leader':1}");
+
+    assertThat(decisions.newest(10))
+        .map(Decisions.Decision::reason)
+        .containsExactly("The traffic of the brokers was uneven.");
   }
 
   /** These names are in the histories that 1.1.0 has stored. */

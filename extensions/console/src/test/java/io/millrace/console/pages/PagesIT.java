@@ -308,7 +308,7 @@ class PagesIT extends SamplePages {
         .checkLayout("moves")
         .click("Cancel move")
         .click("Stop the move")
-        .see("No partitions are moving");
+        .see("No partitions are moving", "B/s in");
   }
 
   @Test

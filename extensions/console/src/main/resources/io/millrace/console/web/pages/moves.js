@@ -5,8 +5,8 @@ import { get, send } from "../lib/api.js";
 import { bytes, sentence } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { changeButton, empty, heading, measured } from "../ui/parts.js";
-import { listCard } from "../ui/table.js";
+import { ago, card, changeButton, empty, heading, measured, notice } from "../ui/parts.js";
+import { listCard, table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { nodesCard } from "./nodes.js";
 
@@ -16,30 +16,64 @@ export function movesPage(view) {
   const moves = view.poll((signal) => get("/moves", signal, view.query));
   /** @type {Resource<Api["Cluster"]>} */
   const cluster = view.poll((signal) => get("/cluster", signal));
+  /** @type {Resource<Api["History"]>} */
+  const history = view.poll((signal) => get("/history", signal));
+  /** @type {Resource<Api["Balance"]>} */
+  const balance = view.poll((signal) => get("/balance", signal));
   /** @type {Column<Api["Move"]>[]} */
   const columns = [
-    [
-      "Partition",
-      (move) =>
-        html`<a class="name" href=${path`#/topics/${move.topic}/partitions`}>${move.topic}-${move.partition}</a>`,
-    ],
+    ["Partition", partitionLink],
     ["From node", (move) => move.removing.join(", ") || "–", "optional"],
     ["To node", (move) => move.adding.join(", ") || "–", "optional"],
     ["Progress", progress],
-    ["Reason", (move) => sentence(move.reason), "muted optional"],
+    ["Reason", (move) => sentence(move.reason), "wrap muted optional"],
     ["Actions", (move) => changeButton("Cancel move", () => cancel(view, move), "small danger"), "controls"],
   ];
   const none = empty(
     "moves",
-    "No partitions are moving",
-    "Drain a node below, or move a partition on the Partitions tab of its topic. To balance all nodes:",
-    "millrace reassign apply",
+    "No partitions are moving between nodes",
+    "The cluster moves partitions when a disk fills or a node joins. You can also drain a node below, or move a partition on the Partitions tab of its topic.",
   );
   return () => [
-    heading("Moves", { about: "Partitions that are being copied to other nodes." }),
+    heading("Moves", { about: "Partitions that move to other nodes, and why." }),
+    balance.error ? null : balance.data?.stalls.map((text) => notice("info", "No move helps", `${sentence(text)}.`)),
     listCard(view, moves, columns, none),
-    cluster.data && !cluster.error ? nodesCard(view, cluster.data) : null,
+    cluster.data?.diskMoves.length && !cluster.error ? diskMovesCard(cluster.data.diskMoves) : null,
+    cluster.data && !cluster.error ? nodesCard(view, cluster.data, history) : null,
+    balance.data?.leaderMoves.length ? leaderMovesCard(balance.data.leaderMoves) : null,
   ];
+}
+
+/** @param {{ topic: string, partition: number }} move */
+function partitionLink({ topic, partition }) {
+  return html`<a class="name" href=${path`#/topics/${topic}/partitions`}>${topic}-${partition}</a>`;
+}
+
+/** @param {Api["DiskMove"][]} moves */
+function diskMovesCard(moves) {
+  return card(
+    "Moves between the disks of a node",
+    table(moves, [
+      ["Partition", partitionLink],
+      ["Node", (move) => move.broker],
+      ["To directory", (move) => move.directory, "wrap optional"],
+      ["Reason", (move) => sentence(move.reason), "wrap muted"],
+    ]),
+  );
+}
+
+/** @param {Api["LeaderMove"][]} moves */
+function leaderMovesCard(moves) {
+  return card(
+    "Latest moves of leaders",
+    table(moves, [
+      ["Partition", partitionLink],
+      ["From node", (move) => move.from, "optional"],
+      ["To node", (move) => move.to, "optional"],
+      ["When", (move) => ago(move.timeMs)],
+      ["Reason", (move) => sentence(move.reason), "wrap muted"],
+    ]),
+  );
 }
 
 /** @param {Api["Move"]} move */

@@ -1,4 +1,4 @@
-/** @import { View } from "../lib/view.js" */
+/** @import { Resource, View } from "../lib/view.js" */
 
 import { send } from "../lib/api.js";
 import { bytes, count, plural, words } from "../lib/format.js";
@@ -11,11 +11,13 @@ import { html } from "../vendor/lit-html.js";
 const NEARLY_FULL = 0.9;
 
 /**
- * The nodes with their disks and their part in the quorum.
+ * The nodes with their traffic, their disks and their part in the quorum.
  * @param {View} view
  * @param {Api["Cluster"]} cluster
+ * @param {Resource<Api["History"]>} history
  */
-export function nodesCard(view, { nodes, quorum }) {
+export function nodesCard(view, { nodes, quorum }, history) {
+  const rates = history.error ? [] : (history.data?.nodes ?? []);
   const voters =
     quorum &&
     `Quorum: ${quorum.voters.filter((voter) => voter.up).length} of ${plural(quorum.voters.length, "voter")} up, term ${quorum.term}`;
@@ -36,6 +38,7 @@ export function nodesCard(view, { nodes, quorum }) {
         ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
         ["Leaders", (node) => count(quorum && node.leaders), "number optional"],
         ["Replicas", (node) => count(node.replicas), "number optional"],
+        ["Traffic", (node) => traffic(node.id, rates), "nowrap optional"],
         ["Disks", (node) => (node.disks.length > 0 ? node.disks.map(disk) : "–")],
         ["Actions", (node) => (quorum && nodes.length > 1 ? drainButton(view, node) : null), "controls"],
       ]),
@@ -75,6 +78,21 @@ function role(id, quorum) {
   if (id === quorum.leader) return "Controller";
   if (!voter.up) return "Voter, no answer";
   return Number(voter.lag) > 0 ? `Voter, ${count(voter.lag)} behind` : "Voter";
+}
+
+/**
+ * The bar compares the node with the busiest node.
+ * @param {number} id
+ * @param {Api["NodeTraffic"][]} rates
+ */
+function traffic(id, rates) {
+  const own = rates.find((one) => one.node === id);
+  if (!own) return "–";
+  const busiest = Math.max(1, ...rates.map((one) => one.bytesIn + one.bytesOut));
+  return html`<div title="Produced and consumed in the last minute, compared with the busiest node">
+    <progress value=${(own.bytesIn + own.bytesOut) / busiest} aria-label="Traffic of node ${id}"></progress>
+    <small>${bytes(own.bytesIn)}/s in · ${bytes(own.bytesOut)}/s out</small>
+  </div>`;
 }
 
 /** @param {Api["Disk"]} directory */

@@ -35,7 +35,7 @@ export function overviewPage(view) {
     loaded(cluster, (data) => [
       totals(data),
       loaded(part(history), charts),
-      nodesCard(view, data),
+      nodesCard(view, data, history),
       card("What the cluster decided", loaded(part(decisions), decisionTable)),
     ]),
   ];
