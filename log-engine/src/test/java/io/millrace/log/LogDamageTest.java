@@ -860,10 +860,13 @@ final class LogDamageTest {
   @Test
   void damagedBaseOffsetOfTheLastBatch_isFoundWhenTheLogIsResumed() throws IOException {
     LogFixture fixture = eight();
-    fixture.append("alone in its segment");
+
     stop(fixture);
     fixture.disk.delete(segment(0));
     fixture.reopen();
+    fixture.log.appendAsLeader(
+        Batches.of(fixture.clock.wallMillis(), "not flushed"), LogFixture.EPOCH);
+    fixture.log.startEpoch(LogFixture.EPOCH); // writes the staged batch
     fixture.log.takeOutOfService("damaged");
     fixture.disk.corrupt(segment(8), 6);
 

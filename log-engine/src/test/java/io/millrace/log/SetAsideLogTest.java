@@ -236,16 +236,18 @@ class SetAsideLogTest {
     assertThat(fixture.manager.keptEnds()).containsExactly(entry(ID, EpochEnd.UNKNOWN));
   }
 
-  @Test
-  void damagedBaseOffsetOfTheLastBatch_isFoundByTheUndelete() throws IOException {
-    LogFixture fixture = LogFixture.withoutJournal();
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "compact"})
+  void damagedBaseOffsetOfTheLastBatch_isFoundByTheUndelete(String policy) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);
     fixture.append("a");
     keep(fixture);
     fixture.disk.corrupt(setAsideDirectories(fixture).get(0) + "/00000000000000000000.log", 2);
 
-    open(fixture, ID);
-
-    assertThat(fixture.log.damage()).isNotNull();
+    assertThat(fixture.manager.keptEnds()).containsExactly(entry(ID, EpochEnd.UNKNOWN));
+    assertThatThrownBy(() -> open(fixture, ID))
+        .hasMessageContaining("lacks the offsets from 0 to 1");
+    assertThat(fixture.manager.damagedLogs()).containsKey(ID);
   }
 
   @Test

@@ -222,6 +222,7 @@ public final class LogRecovery {
     }
     long logEnd = segments.get(segments.size() - 1).nextOffset();
     checkSizes(logEnd);
+    checkLastBaseOffset(logEnd);
     long logStart = Math.min(Math.max(checkpoint.logStart(), segments.get(0).baseOffset()), logEnd);
     if (!epochsKnown || lacksNewerEpochs(logStart, logEnd)) {
       rebuildEpochs();
@@ -382,6 +383,20 @@ public final class LogRecovery {
     }
     long last = segments.get(segments.size() - 1).baseOffset();
     SegmentLoader.checkEnd(storage, directory, last, checkpoint.recoveryPoint());
+  }
+
+  /**
+   * No checksum covers a base offset, and a compacted log may have gaps. But a batch ended at the
+   * recovery point, so a gap there means that the last batch has moved. Such a log would look like
+   * the longest copy.
+   */
+  private void checkLastBaseOffset(long logEnd) throws DamagedSegmentException {
+    long flushedEnd = checkpoint.recoveryPoint();
+    if (gapBeforeEnd >= 0
+        && Math.max(gapBeforeEnd, checkpoint.logStart()) < flushedEnd
+        && flushedEnd < logEnd) {
+      throw missing(gapBeforeEnd, flushedEnd);
+    }
   }
 
   private void checkSealed(long base, long nextBase) throws IOException {
