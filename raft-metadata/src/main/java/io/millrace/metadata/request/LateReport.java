@@ -1,6 +1,7 @@
 package io.millrace.metadata.request;
 
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -8,6 +9,7 @@ import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.DeletedTopicRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.RecoveryNotes;
@@ -25,7 +27,7 @@ import java.util.Objects;
 record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
 
   List<MetadataChange> changes() {
-    List<MetadataChange> changes = new ArrayList<>();
+    List<MetadataChange> changes = changesOfDeletedTopics();
     for (TopicImage topic : image.topics().unsettled().values()) {
       List<LogEnd> before = notes.chosenEnds(topic.id());
       List<LogEnd> chosen = new ArrayList<>(before);
@@ -63,6 +65,37 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
         && next.state().lost()
         && next.state().isr().equals(List.of(report.brokerId()))
         && report.endOf(next.topicId(), next.state().partition()) != null;
+  }
+
+  /** An undelete would otherwise elect an awaited broker that has no log, and reuse the offsets. */
+  private List<MetadataChange> changesOfDeletedTopics() {
+    List<MetadataChange> changes = new ArrayList<>();
+    if (report.firstStart() == null) {
+      return changes; // A deletion since the first start may have erased an empty log.
+    }
+    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
+      TopicImage topic = deleted.topic();
+      List<LogEnd> chosen = notes.chosenEnds(topic.id());
+      List<PartitionImage> states = new ArrayList<>();
+      for (PartitionImage state : topic.partitions()) {
+        boolean isInVain =
+            isWaiting(state, chosen)
+                && isAwaitedInVain(topic.id(), state, chosen.get(state.partition()));
+        states.add(isInVain ? notAwaited(state) : state);
+      }
+      if (!states.equals(topic.partitions())) {
+        var next =
+            new DeletedTopicImage(
+                new TopicImage(topic.id(), topic.name(), states),
+                deleted.configs(),
+                deleted.directories(),
+                deleted.deletedMs(),
+                deleted.graceMs(),
+                deleted.dateUnconfirmed());
+        changes.add(MetadataChange.put(new DeletedTopicRecord(next)));
+      }
+    }
+    return changes;
   }
 
   /**

@@ -142,7 +142,7 @@ public record ReportLogs(
         new BrokerRecord(old.id(), old.incarnation(), directory, old.rack(), old.endpoints()));
   }
 
-  private @Nullable FirstStart firstStart() {
+  @Nullable FirstStart firstStart() {
     return details == null ? null : details.firstStart();
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import static io.millrace.metadata.request.ReportLogs.Use.DELETED;
 import static io.millrace.metadata.request.ReportLogs.Use.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -167,6 +168,18 @@ class LostPartitionTest {
     cluster.start(5);
 
     assertThat(cluster.topics()).isEqualTo("t [1, 4] lost, best [4]");
+  }
+
+  @Test
+  void lateBrokerWithoutTheLogOfADeletedTopic_doesNotLeadAfterAnUndelete() {
+    cluster.topic("t", 1).topic("u", 1).deleted("t").deleted("u");
+    cluster.log(1, "u", DELETED, 5).recover(false, Set.of(), 2, 3);
+    cluster.start(1);
+
+    cluster.run(new UndeleteTopic(cluster.id("t"), null));
+    cluster.run(new UndeleteTopic(cluster.id("u"), null));
+
+    assertThat(cluster.topics()).isEqualTo("t [1] lost, best [1]; u [1] led by 1");
   }
 
   @Test
