@@ -61,6 +61,7 @@ final class ClusterLife {
   private MetadataLog.Subscription subscription = () -> {};
   private boolean calm = true;
   private @Nullable Machine withWrongClock;
+  private Optional<Balancing> balancing = Optional.empty();
 
   /**
    * @param directory an empty directory for the homes of the machines
@@ -87,6 +88,11 @@ final class ClusterLife {
     this.application = hasApplication ? Optional.of(new Application(this)) : Optional.empty();
   }
 
+  /** Lets the cluster balance itself. Call before {@link #live}. */
+  void enableBalancing() {
+    balancing = Optional.of(new Balancing(this));
+  }
+
   /**
    * @param first the first disaster; the others are random
    */
@@ -95,6 +101,10 @@ final class ClusterLife {
     for (int round = 0; round < ROUNDS; round++) {
       ordinaryDays();
       disasters.strike(round == 0 ? first : any(List.of(Disasters.Kind.values()), random));
+      repair();
+    }
+    if (balancing.isPresent()) {
+      balancing.get().checkThatMovesEnd();
       repair();
     }
     finish();
@@ -190,6 +200,7 @@ final class ClusterLife {
       changes.create(SchemaTopic.NAME);
     }
     application.ifPresent(Application::start);
+    balancing.ifPresent(Balancing::crowdDisks);
     time.runFor(random.nextLong(SECOND / 2, 5 * SECOND));
     application.ifPresent(Application::awaitBadMoment);
   }
@@ -336,6 +347,7 @@ final class ClusterLife {
     image = step.image();
     for (PartitionChange change : step.delta().partitions()) {
       PartitionImage state = change.after();
+      balancing.ifPresent(one -> one.observe(change));
       if (names.putIfAbsent(change.topicId(), change.topic()) == null) {
         cluster.note("  " + change.topic() + " is " + change.topicId());
       }

@@ -45,6 +45,10 @@ class ClusterLifeSimulationTest {
         "undelete replaces a topic",
         "unknown topic undeleted",
         "superseded log undeleted",
+        Balancing.LEFT_BROKER,
+        Balancing.LEFT_DISK,
+        Balancing.MOVED_LEADER,
+        Balancing.CAME_TO_REST,
         DiskChanges.FULL,
         DiskChanges.MOVED,
         Writers.REFUSED,
@@ -66,6 +70,10 @@ class ClusterLifeSimulationTest {
     return Math.floorMod(seed, 3) == 0;
   }
 
+  private static boolean hasBalancing(long seed) {
+    return Math.floorMod(seed, 7) >= 3;
+  }
+
   List<String> live(long seed, RareStates states) throws IOException {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
     ClusterLife life =
@@ -74,6 +82,9 @@ class ClusterLifeSimulationTest {
             Files.createTempDirectory(directory, "life"),
             hasApplication(seed),
             hasStore(seed));
+    if (hasBalancing(seed)) {
+      life.enableBalancing();
+    }
     Disasters.Kind[] kinds = Disasters.Kind.values();
     cluster.tell(states, () -> life.live(kinds[Math.floorMod(seed, kinds.length)]));
     return cluster.history();
