@@ -39,6 +39,7 @@ final class LeaderBalancing {
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int STEPS = 4;
   private static final int MAX_PARTITIONS_PER_STEP = 1_000;
+  private static final int REPLICAS_PER_CHECK = 20_000;
 
   private record Partition(Uuid topicId, int index) {}
 
@@ -148,11 +149,24 @@ final class LeaderBalancing {
       nextRoundNanos = now + intervalNanos;
       Elections.displacedLeaders(image).forEach(id -> returned.request(id, now));
     }
-    for (int broker : returned.due(id -> Elections.isInSync(image, id), now)) {
+    for (int broker :
+        returned.due(id -> Elections.isInSync(image, id), brokersPerCheck(image), now)) {
       if (writing.add(broker)) {
         writeStep(broker);
       }
     }
+  }
+
+  /**
+   * To a new controller all brokers are due at once, and heartbeats wait while it reads their
+   * replicas.
+   */
+  private static int brokersPerCheck(MetadataImage image) {
+    int most = 1;
+    for (int count : image.topics().replicas().counts().values()) {
+      most = Math.max(most, count);
+    }
+    return Math.max(1, REPLICAS_PER_CHECK / most);
   }
 
   private void writeStep(int broker) {

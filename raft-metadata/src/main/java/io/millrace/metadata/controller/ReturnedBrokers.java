@@ -4,6 +4,7 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,13 +129,21 @@ final class ReturnedBrokers {
    * #ended}.
    *
    * @param inSync accepts a broker if all its replicas are in sync
+   * @param limit how many brokers to look at; those that have waited longest come first
    */
-  List<Integer> due(IntPredicate inSync, long now) {
+  List<Integer> due(IntPredicate inSync, int limit, long now) {
+    List<Broker> chosen =
+        brokers.values().stream()
+            .sorted(
+                Comparator.comparingLong(
+                    broker -> broker.wait == null ? Long.MAX_VALUE : broker.wait.lookAt - now))
+            .limit(limit)
+            .toList();
     List<Integer> due = new ArrayList<>();
     brokers.forEach(
         (id, broker) -> {
           Wait wait = broker.wait;
-          if (wait == null || wait.lookAt - now > 0) {
+          if (wait == null || wait.lookAt - now > 0 || !chosen.contains(broker)) {
             return;
           }
           // After a whole interval, one partition that is stuck no longer holds up the others.

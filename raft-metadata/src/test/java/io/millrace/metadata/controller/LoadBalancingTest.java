@@ -20,6 +20,7 @@ import io.millrace.metadata.request.ReportSizes;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +160,19 @@ class LoadBalancingTest {
     cluster.time.runFor(SECOND);
 
     assertThat(reasons()).isEmpty();
+  }
+
+  @Test
+  void newController_looksAtFewBrokersAtATime_andStarvesNone() {
+    var returned = new ReturnedBrokers(SECOND, 300 * SECOND);
+    returned.observe(cluster.image().cluster(), id -> false, 0);
+    List<Integer> seen = new ArrayList<>();
+
+    for (int check = 1; check <= BROKERS.length; check++) {
+      assertThat(returned.due(seen::add, 1, check * 10L * SECOND)).isEmpty();
+    }
+
+    assertThat(seen).containsExactly(11, 12, 13, 14);
   }
 
   private void beginSlowPlan() {

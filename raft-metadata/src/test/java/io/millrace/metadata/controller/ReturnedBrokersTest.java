@@ -43,7 +43,7 @@ class ReturnedBrokersTest {
     while (now < second * SECOND) {
       now += SECOND;
       eachSecond.run();
-      if (returned.due(id -> inSync, now).contains(1)) {
+      if (returned.due(id -> inSync, Integer.MAX_VALUE, now).contains(1)) {
         due.add(now / SECOND);
       }
     }
