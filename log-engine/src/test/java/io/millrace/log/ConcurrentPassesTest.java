@@ -126,7 +126,7 @@ final class ConcurrentPassesTest {
         .singleElement()
         .satisfies(
             second -> {
-              assertThat(second.bytes()).isBetween(1_200_000L, 1_210_000L);
+              assertThat(second.bytes()).isBetween(1_150_000L, 1_210_000L);
               assertThat(second.journaledBytes()).isBetween(1L, second.bytes() / 3);
             });
     directory.clock.advanceMillis(20_000);

@@ -19,6 +19,7 @@ final class FlushMeter {
   /** Below this rate, a queue comes from a stall or from new logs, and not from the records. */
   private static final long MIN_SATURATED_BYTES = 1 << 20;
 
+  private static final double SAMPLES_IN_AVERAGE = 8;
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long OUTDATED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -36,6 +37,9 @@ final class FlushMeter {
 
   /** The saturated time minus the other time, kept between 0 and {@link #LASTING_NANOS}. */
   private long saturatedNanos;
+
+  /** A moving average, because single seconds of a saturated disk differ by a factor of three. */
+  private DiskThroughput average = new DiskThroughput(0, 0, 0, false);
 
   private volatile @Nullable Saturation lasting;
 
@@ -70,7 +74,7 @@ final class FlushMeter {
     }
   }
 
-  /** A recent sample if the disk has been saturated for a while, and otherwise null. */
+  /** The recent throughput if the disk has been saturated for a while, and otherwise null. */
   @Nullable DiskThroughput lastingSaturation() {
     Saturation last = lasting;
     return last == null || clock.monotonicNanos() - last.atNanos > OUTDATED_NANOS
@@ -90,10 +94,16 @@ final class FlushMeter {
             Math.round(flushedBytes / seconds),
             Math.round(fileFlushes / seconds),
             isSaturated);
+    average =
+        new DiskThroughput(
+            blend(average.journaledBytes(), sample.journaledBytes()),
+            blend(average.flushedBytes(), sample.flushedBytes()),
+            blend(average.fileFlushes(), sample.fileFlushes()),
+            isSaturated);
     saturatedNanos = Math.max(0, saturatedNanos + (isSaturated ? nanos : -nanos));
     if (saturatedNanos >= LASTING_NANOS) {
       saturatedNanos = LASTING_NANOS;
-      lasting = new Saturation(sample, now);
+      lasting = new Saturation(average, now);
     }
     beganNanos = now;
     backlogNanos = 0;
@@ -101,5 +111,9 @@ final class FlushMeter {
     flushedBytes = 0;
     fileFlushes = 0;
     listener.accept(sample);
+  }
+
+  private static long blend(long average, long latest) {
+    return average + Math.round((latest - average) / SAMPLES_IN_AVERAGE);
   }
 }
