@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param isr the in-sync replicas: never empty, a subset of the replicas
  * @param leader a member of the ISR, or {@link #NO_LEADER}
  * @param leaderEpoch incremented on each change of the leader, and when a replica is removed
- * @param partitionEpoch incremented on each change of this state
+ * @param partitionEpoch incremented on each change of this state, except of {@code remote} and
+ *     {@code placement}
  * @param reassignment the move in progress, or null
  * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
  *     all committed records, because the high watermark waits for them. The leader gives them up

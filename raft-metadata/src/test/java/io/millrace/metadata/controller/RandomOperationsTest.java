@@ -75,7 +75,7 @@ class RandomOperationsTest {
           String name = topic.id() + "-" + state.partition();
           assertLeadership(image, topic, state);
           PartitionImage before = last.put(name, state);
-          if (before != null && !before.equals(state)) {
+          if (before != null && !before.withPlacement(state.placement()).equals(state)) {
             assertThat(state.partitionEpoch()).isGreaterThan(before.partitionEpoch());
             // One write may change the leader twice, so the same leader may have a new epoch.
             assertThat(state.leaderEpoch())
