@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import io.millrace.metadata.quorum.workaround.RatisFields;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,13 +1,15 @@
-package io.millrace.metadata.quorum;
+package io.millrace.metadata.quorum.workaround;
 
+import io.millrace.api.Internal;
 import java.lang.reflect.Field;
 
 /** Reads private fields of Ratis, for the few things that it has no setting for. */
-final class RatisFields {
+@Internal
+public final class RatisFields {
 
   private RatisFields() {}
 
-  static Object read(Object owner, String name) {
+  public static Object read(Object owner, String name) {
     try {
       Field field = owner.getClass().getDeclaredField(name);
       field.setAccessible(true);

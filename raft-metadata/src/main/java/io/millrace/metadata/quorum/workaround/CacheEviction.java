@@ -1,5 +1,6 @@
-package io.millrace.metadata.quorum;
+package io.millrace.metadata.quorum.workaround;
 
+import io.millrace.api.Internal;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -11,7 +12,8 @@ import org.apache.ratis.util.AwaitToRun;
  * that evicts cached segments. That thread needs the same lock, and it runs when a new term begins:
  * just when a voter that has handed over its leadership stops.
  */
-final class CacheEviction {
+@Internal
+public final class CacheEviction {
 
   private static final VarHandle THREAD;
 
@@ -28,7 +30,7 @@ final class CacheEviction {
   private CacheEviction() {}
 
   /** Ends the thread and waits for it. Call this before the log is closed, without its lock. */
-  static void stop(RaftLog log) {
+  public static void stop(RaftLog log) {
     ((AwaitToRun) THREAD.get((SegmentedRaftLog) log)).close();
   }
 }

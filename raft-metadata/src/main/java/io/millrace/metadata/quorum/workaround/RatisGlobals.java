@@ -1,5 +1,6 @@
-package io.millrace.metadata.quorum;
+package io.millrace.metadata.quorum.workaround;
 
+import io.millrace.api.Internal;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Timer;
@@ -11,11 +12,12 @@ import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
 
 /** Keeps Ratis 3.3.0 from changing the process, which may belong to another program. */
-final class RatisGlobals {
+@Internal
+public final class RatisGlobals {
   private RatisGlobals() {}
 
   /** Call this once, before Ratis is used. */
-  static void restrain() {
+  public static void restrain() {
     // Fatal errors are reported to the node. The first use of ExitUtils replaces this handler.
     Thread.UncaughtExceptionHandler own = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();

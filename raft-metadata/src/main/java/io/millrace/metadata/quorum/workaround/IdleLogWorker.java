@@ -1,5 +1,6 @@
-package io.millrace.metadata.quorum;
+package io.millrace.metadata.quorum.workaround;
 
+import io.millrace.api.Internal;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
@@ -10,7 +11,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * Saves up to a second of each stop. Ratis 3.3.0 tells the thread that writes its log to end, but
  * does not wake it, and then waits until its poll of an empty queue times out.
  */
-final class IdleLogWorker {
+@Internal
+public final class IdleLogWorker {
   private static final long POLL_NANOS = 500_000;
 
   private final ExecutorService thread;
@@ -18,7 +20,7 @@ final class IdleLogWorker {
   private final Condition notEmpty;
   private volatile boolean closed;
 
-  IdleLogWorker(RaftLog log) {
+  public IdleLogWorker(RaftLog log) {
     Object worker = RatisFields.read(log, "fileLogWorker");
     thread = (ExecutorService) RatisFields.read(worker, "workerThreadExecutor");
     Object queue = RatisFields.read(worker, "queue");
@@ -27,7 +29,7 @@ final class IdleLogWorker {
   }
 
   /** Runs an action that closes the log, and wakes the worker once it has been told to end. */
-  void wakeDuring(Runnable close) {
+  public void wakeDuring(Runnable close) {
     Thread waker = new Thread(this::wake, "metadata-log-close");
     waker.start();
     try {
