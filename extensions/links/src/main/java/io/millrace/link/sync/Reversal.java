@@ -17,6 +17,7 @@ import io.millrace.concurrent.Futures;
 import io.millrace.link.cluster.Cluster;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Statuses;
+import io.millrace.link.config.ConfigComparison;
 import io.millrace.metadata.image.LinksImage.Mirrored;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.PartitionImage;

@@ -6,6 +6,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.config.ConfigComparison;
 import io.millrace.link.sync.SyncReport.Kind;
 import io.millrace.metadata.image.LinksImage.Mirrored;
 import io.millrace.metadata.image.MetadataImage;

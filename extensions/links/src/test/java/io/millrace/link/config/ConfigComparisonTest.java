@@ -1,4 +1,4 @@
-package io.millrace.link.sync;
+package io.millrace.link.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,9 +6,9 @@ import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigEntry.Source;
 import io.millrace.config.TopicConfigs;
 import io.millrace.config.TopicValues;
-import io.millrace.link.sync.ConfigComparison.Origin;
-import io.millrace.link.sync.ConfigComparison.Rules;
-import io.millrace.link.sync.ConfigComparison.Target;
+import io.millrace.link.config.ConfigComparison.Origin;
+import io.millrace.link.config.ConfigComparison.Rules;
+import io.millrace.link.config.ConfigComparison.Target;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigComparisonTest {
   private static final String MAX = "9223372036854775807";
   private static final Rules PLAIN = new Rules(Map.of(), false, false);
-  private static final Target NEW = ConfigSync.newTarget(1);
+  private static final Target NEW = new Target(Origin.NEW, 1, Map.of(), Set.of(), Set.of());
 
   /** What every broker reports. */
   private static final Map<String, String> BASICS =

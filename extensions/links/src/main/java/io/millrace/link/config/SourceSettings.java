@@ -1,4 +1,4 @@
-package io.millrace.link.sync;
+package io.millrace.link.config;
 
 import static io.millrace.config.TopicConfigs.CLEANUP_POLICY;
 import static io.millrace.config.TopicConfigs.COMPRESSION_TYPE;

@@ -1,4 +1,4 @@
-package io.millrace.link.sync;
+package io.millrace.link.config;
 
 import static io.millrace.config.TopicConfigs.CLEANUP_POLICY;
 import static io.millrace.config.TopicConfigs.COMPRESSION_TYPE;
@@ -14,8 +14,9 @@ import static io.millrace.config.TopicConfigs.SHARE_HEADERS;
 import static io.millrace.config.TopicConfigs.TIMESTAMP_AFTER_MAX;
 import static io.millrace.config.TopicConfigs.TIMESTAMP_BEFORE_MAX;
 import static io.millrace.config.TopicConfigs.TIMESTAMP_TYPE;
-import static io.millrace.link.sync.SourceSettings.NO_LIMIT;
+import static io.millrace.link.config.SourceSettings.NO_LIMIT;
 
+import io.millrace.api.Internal;
 import io.millrace.client.ConfigEntry;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * @param blockers why the topic must not be promoted
  * @param notices harmless differences
  */
-record ConfigComparison(
+@Internal
+public record ConfigComparison(
     Map<String, String> configs,
     Set<String> copied,
     Set<String> ignored,
@@ -50,7 +52,7 @@ record ConfigComparison(
     List<String> notices) {
 
   /** How a topic came to be a mirror. */
-  enum Origin {
+  public enum Origin {
     /** It is about to be created. */
     NEW,
     CREATED,
@@ -65,7 +67,7 @@ record ConfigComparison(
    * @param copied as the last comparison left it
    * @param ignored the retention keys whose -1 in the source comes from {@code --keep-history}
    */
-  record Target(
+  public record Target(
       Origin origin,
       int replicas,
       Map<String, String> own,
@@ -78,7 +80,7 @@ record ConfigComparison(
    * @param defaults those that this cluster's brokers set, by the names that topics use
    * @param hasStore whether this cluster can tier topics
    */
-  record Rules(Map<String, String> defaults, boolean keepHistory, boolean hasStore) {}
+  public record Rules(Map<String, String> defaults, boolean keepHistory, boolean hasStore) {}
 
   /**
    * A config that decides what a topic accepts or keeps, and so counts even if it is inherited.
@@ -89,7 +91,7 @@ record ConfigComparison(
   private record Essential(
       ConfigKey<?> key, @Nullable String ifMissing, @Nullable String ifInvalid) {}
 
-  static final Set<String> RETENTION = Set.of(RETENTION_MS.name(), RETENTION_BYTES.name());
+  public static final Set<String> RETENTION = Set.of(RETENTION_MS.name(), RETENTION_BYTES.name());
 
   private static final List<Essential> ESSENTIAL =
       List.of(
@@ -123,7 +125,7 @@ record ConfigComparison(
   private static final List<String> TIERING =
       List.of(TierKeys.ENABLE.name(), "local.retention.ms", "local.retention.bytes");
 
-  static ConfigComparison of(List<ConfigEntry> source, Target target, Rules rules) {
+  public static ConfigComparison of(List<ConfigEntry> source, Target target, Rules rules) {
     var result =
         new ConfigComparison(
             new TreeMap<>(target.own()),
