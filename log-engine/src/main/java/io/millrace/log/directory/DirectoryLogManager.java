@@ -207,7 +207,9 @@ public final class DirectoryLogManager implements LogManager {
       if (opening.failure != null) {
         throw opening.failure;
       }
-      setAsideDuplicates(runtime);
+      for (Served other : directories) {
+        DuplicateLogs.resolve(runtime, other.runtime(), /* isInUse= */ false);
+      }
       unopened.putAll(opener.unopened());
       unreadable.addAll(opener.unreadable());
       directories.add(opening.served);
@@ -245,41 +247,6 @@ public final class DirectoryLogManager implements LogManager {
       }
     }
     return unread;
-  }
-
-  /**
-   * Resolves duplicates: a replica that was recreated elsewhere while its directory was offline now
-   * has two logs. The one that is further ahead, by epoch and then by offset, is kept: it has all
-   * the records that the other was relied on for.
-   */
-  private void setAsideDuplicates(DirectoryRuntime runtime) throws IOException {
-    for (SegmentedLog log : List.copyOf(runtime.logs())) {
-      Served other = inOtherDirectory(log);
-      SegmentedLog twin = other == null ? null : other.runtime().catalog().log(log.directory());
-      if (other == null || twin == null) {
-        continue;
-      }
-      boolean further =
-          log.latestEpoch() != twin.latestEpoch()
-              ? log.latestEpoch() > twin.latestEpoch()
-              : log.logEndOffset() > twin.logEndOffset();
-      if (further) {
-        other.runtime().catalog().setAsideDuplicate(twin);
-      } else {
-        runtime.catalog().setAsideDuplicate(log);
-      }
-    }
-  }
-
-  /** The directory in service that has a log of the same replica. */
-  private @Nullable Served inOtherDirectory(SegmentedLog log) {
-    for (Served served : directories) {
-      SegmentedLog twin = served.runtime().catalog().log(log.directory());
-      if (twin != null && twin != log && twin.id().equals(log.id()) && !twin.isOffline()) {
-        return served;
-      }
-    }
-    return null;
   }
 
   private static void release(Closeable hold) {
@@ -866,9 +833,9 @@ public final class DirectoryLogManager implements LogManager {
           }
         }
         unreadable.addAll(opener.unreadable());
-        for (SegmentedLog log : List.copyOf(fresh.logs())) {
-          if (inOtherDirectory(log) != null) {
-            fresh.catalog().setAsideDuplicate(log);
+        for (Served other : directories) {
+          if (other.runtime() != old) {
+            DuplicateLogs.resolve(fresh, other.runtime(), /* isInUse= */ true);
           }
         }
       } catch (IOException e) {

@@ -233,21 +233,28 @@ final class SetAsideLogs {
     storage.delete(AtomicFile.join(id.directoryName(), SetAsideNote.FILE));
   }
 
-  /** Gives a set-aside log a new topic id, if it is here. */
+  /** Like {@link #giveNewId}, but a failure takes the directory offline. */
   void supersede(TopicPartitionId id) {
-    Entry entry = entries.get(SetAsideDirectory.Key.of(id));
-    if (entry == null || entry.log.reason() == Reason.SUPERSEDED) {
-      return;
-    }
-    SetAsideNote note = entry.log.note();
     try {
-      add(entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
-      remove(entry.log);
+      giveNewId(id);
     } catch (IOException e) {
       disk.failed(e);
-      throw new LogStorageException(
-          "cannot set log " + entry.log.directory() + " aside: " + e.getMessage(), e);
+      throw new LogStorageException("cannot set log " + id + " aside: " + e.getMessage(), e);
     }
+  }
+
+  /** Gives a set-aside log a new topic id, if the log is here and still has its own id. */
+  void giveNewId(TopicPartitionId id) throws IOException {
+    Entry entry = entries.get(SetAsideDirectory.Key.of(id));
+    if (entry != null && entry.log.reason() != Reason.SUPERSEDED) {
+      SetAsideNote note = entry.log.note();
+      add(entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
+      remove(entry.log);
+    }
+  }
+
+  List<SetAsideDirectory> all() {
+    return entries.values().stream().map(entry -> entry.log).toList();
   }
 
   /** Blocks on the disk for each log that is listed for the first time. */

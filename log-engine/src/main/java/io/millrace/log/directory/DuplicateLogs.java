@@ -1,0 +1,97 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.directory.SetAsideDirectory.Key;
+import io.millrace.log.partition.SegmentedLog;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Leaves a node with one log of each replica when a directory opens. A replica has two logs if it
+ * was created elsewhere while its directory was offline, or if a restored disk still has a log that
+ * has since moved to another disk. Either log may be open or set aside. The outdated log gets a new
+ * topic id, so that neither an election nor an undelete can use it.
+ */
+final class DuplicateLogs {
+
+  private DuplicateLogs() {}
+
+  private sealed interface Copy {
+    EpochEnd end();
+
+    void supersede() throws IOException;
+  }
+
+  private record Open(LogCatalog catalog, SegmentedLog log) implements Copy {
+    @Override
+    public EpochEnd end() {
+      return new EpochEnd(log.latestEpoch(), log.logEndOffset());
+    }
+
+    @Override
+    public void supersede() throws IOException {
+      catalog.setAsideDuplicate(log);
+    }
+  }
+
+  private record Closed(LogCatalog catalog, SetAsideDirectory log) implements Copy {
+    @Override
+    public EpochEnd end() {
+      EpochEnd found = catalog.setAsideEnds(log::equals).getOrDefault(log.id(), EpochEnd.UNKNOWN);
+      return found.equals(EpochEnd.UNKNOWN) ? new EpochEnd(-1, log.note().endOffset()) : found;
+    }
+
+    @Override
+    public void supersede() throws IOException {
+      catalog.setAsideLogs().giveNewId(log.id());
+    }
+  }
+
+  /**
+   * Compares the logs of a directory that has just opened with those of another directory.
+   *
+   * @param isInUse whether replicas may already be using the open logs of the other directory
+   */
+  static void resolve(DirectoryRuntime opened, DirectoryRuntime other, boolean isInUse)
+      throws IOException {
+    Map<Key, Copy> theirs = copiesIn(other.catalog());
+    for (Map.Entry<Key, Copy> entry : copiesIn(opened.catalog()).entrySet()) {
+      Copy copy = entry.getValue();
+      Copy twin = theirs.get(entry.getKey());
+      if (twin == null || haveDifferentNames(copy, twin)) {
+        continue;
+      }
+      if ((isInUse && twin instanceof Open) || !isAhead(copy, twin)) {
+        copy.supersede();
+      } else if (other.isOnline()) { // An offline directory is compared when it opens again.
+        twin.supersede();
+      }
+    }
+  }
+
+  private static Map<Key, Copy> copiesIn(LogCatalog catalog) {
+    Map<Key, Copy> copies = new LinkedHashMap<>();
+    for (SetAsideDirectory log : catalog.setAsideLogs().all()) {
+      copies.put(Key.of(log.id()), new Closed(catalog, log));
+    }
+    catalog.logs().forEach(log -> copies.put(Key.of(log.id()), new Open(catalog, log)));
+    return copies;
+  }
+
+  /** Only the metadata can tell a replica from an operator's copy of its directory. */
+  private static boolean haveDifferentNames(Copy copy, Copy twin) {
+    return copy instanceof Open one
+        && twin instanceof Open other
+        && !one.log().id().equals(other.log().id());
+  }
+
+  /** The log that is ahead has all the records that the other log was relied on for. */
+  private static boolean isAhead(Copy copy, Copy other) {
+    EpochEnd end = copy.end();
+    EpochEnd otherEnd = other.end();
+    return end.epoch() >= 0 && otherEnd.epoch() >= 0 && end.epoch() != otherEnd.epoch()
+        ? end.epoch() > otherEnd.epoch()
+        : end.endOffset() > otherEnd.endOffset();
+  }
+}

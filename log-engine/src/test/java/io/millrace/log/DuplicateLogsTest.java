@@ -1,0 +1,98 @@
+package io.millrace.log;
+
+import static io.millrace.log.LogFixture.ID;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.simulated.SimulatedStorage;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two disks of a broker each have a log of the same replica. */
+class DuplicateLogsTest {
+  private final LogFixture fixture = new LogFixture();
+  private final SimulatedStorage second = new SimulatedStorage("disk-b");
+
+  @AfterEach
+  void releaseMemory() {
+    fixture.manager.abandon();
+  }
+
+  static Stream<Arguments> states() {
+    List<Boolean> both = List.of(false, true);
+    return both.stream()
+        .flatMap(a -> both.stream().flatMap(b -> both.stream().map(c -> Arguments.of(a, b, c))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("states")
+  void start_keepsTheLogThatIsAhead(boolean oldIsAside, boolean newIsAside, boolean oldOpensFirst) {
+    SimulatedStorage outdated = oldOpensFirst ? fixture.disk : second;
+    write(outdated, oldIsAside, "a");
+    write(oldOpensFirst ? second : fixture.disk, newIsAside, "a", "b");
+
+    start(fixture.disk, second);
+
+    assertOnlyTheNewerLogHasTheId();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fullDiskThatOpensLater_givesUpItsOutdatedLog(boolean newIsAside) {
+    write(fixture.disk, false, "a");
+    write(second, newIsAside, "a", "b");
+    fixture.disk.limitBytes(1 << 20);
+    fixture.disk.fillUpTo(0);
+    start(fixture.disk, second);
+    assertThat(fixture.manager.offlineDirectories()).containsExactly("disk-a");
+
+    fixture.disk.free();
+    fixture.manager.reopen("disk-a");
+    fixture.run();
+
+    assertOnlyTheNewerLogHasTheId();
+  }
+
+  private void assertOnlyTheNewerLogHasTheId() {
+    fixture.manager.keep(ID);
+    fixture.run();
+    fixture.log = fixture.manager.getOrCreate(ID, fixture.config, false);
+
+    assertThat(fixture.values()).containsExactly("a", "b");
+    assertThat(fixture.manager.setAsideLogs())
+        .singleElement()
+        .returns(SetAsideLog.Reason.SUPERSEDED, SetAsideLog::reason)
+        .returns(1L, SetAsideLog::endOffset);
+  }
+
+  private void write(SimulatedStorage disk, boolean isSetAside, String... values) {
+    start(disk);
+    fixture.log = fixture.manager.getOrCreate(ID, fixture.config);
+    Stream.of(values).forEach(fixture::append);
+    if (isSetAside) {
+      fixture.log.takeOutOfService("deleted");
+      fixture.manager.keep(ID);
+      fixture.run();
+    }
+  }
+
+  private void start(SimulatedStorage... disks) {
+    fixture.disk.kill();
+    second.kill();
+    fixture.manager.abandon();
+    fixture.appendLoop.clear();
+    fixture.flushLoop.clear();
+    fixture.manager =
+        DirectoryLogManager.open(
+            fixture.managerConfig,
+            Stream.of(disks)
+                .map(disk -> new LogDirectory(disk, fixture.appendLoop, fixture.flushLoop))
+                .toList(),
+            fixture.nodeClock);
+  }
+}
