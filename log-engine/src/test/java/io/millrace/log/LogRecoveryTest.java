@@ -127,6 +127,22 @@ final class LogRecoveryTest {
   }
 
   @Test
+  void epochWithoutRecordsBeforeAStop_doesNotMakeLaterRecordsLookDamaged() {
+    LogFixture fixture = new LogFixture();
+    fixture.append("a");
+    fixture.log.startEpoch(LogFixture.EPOCH + 1);
+    fixture.stopAndReopen();
+    fixture.log.appendAsFollower(Batches.ofLeader(1, LogFixture.EPOCH, 1000, "b"));
+    fixture.run();
+    fixture.commitAndCheckpoint();
+
+    fixture.killAndReopen();
+
+    assertThat(fixture.log.latestEpoch()).isEqualTo(LogFixture.EPOCH);
+    assertThat(fixture.values()).containsExactly("a", "b");
+  }
+
+  @Test
   void wrongChecksumBeyondTheRecoveryPoint_isCutAndNeverServed() throws IOException {
     LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");

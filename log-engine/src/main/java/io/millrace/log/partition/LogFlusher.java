@@ -91,6 +91,8 @@ final class LogFlusher {
       state.unit.segmentSealed(active, index);
     }
     state.unit.producers(state.nextOffset, state.producers.encode());
-    state.unit.epochs(state.epochs.encode());
+    // The next start forgets an epoch without records, and does not rewrite the file. After a later
+    // crash, that epoch would make the records that a follower has copied since look damaged.
+    state.unit.epochs(state.epochs.truncatedTo(state.nextOffset).encode());
   }
 }
