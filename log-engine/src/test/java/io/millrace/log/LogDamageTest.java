@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -874,6 +876,51 @@ final class LogDamageTest {
         Objects.requireNonNull(fixture.manager.resume(LogFixture.ID, fixture.config));
 
     assertThat(resumed.damage()).contains("has no offset 8");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedTimestamp_expiresNothing(boolean isFoundByATruncation) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("retention.ms", "3600000");
+    fixture.clock.advanceMillis(1L << 32);
+    fixture.append("a");
+    if (isFoundByATruncation) {
+      fixture.append("b");
+    } else {
+      fixture.commitAndCheckpoint();
+    }
+    fixture.disk.corrupt(segment(0), RecordBatch.MAX_TIMESTAMP + 3); // 50 days earlier
+
+    if (isFoundByATruncation) {
+      fixture.log.truncateTo(1);
+    } else {
+      fixture.disk.delete("orders-3/" + SegmentCheckpoint.FILE);
+      fixture.killAndReopen();
+    }
+    fixture.log.setHighWatermark(1);
+    for (int check = 0; check < 3; check++) {
+      fixture.clock.advanceMillis(fixture.managerConfig.retentionCheckIntervalMs());
+      fixture.run();
+    }
+
+    assertThat(fixture.log.logStartOffset()).isZero();
+  }
+
+  @Test
+  void lossOfALog_isNoticed_whileAnErasedLogOfTheReplicaWaitsForItsReaders() throws IOException {
+    LogFixture fixture = new LogFixture();
+    fixture.append("before the move");
+    fixture.manager.delete(LogFixture.ID);
+    fixture.run();
+    fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
+    fixture.append("after the return");
+    fixture.manager.shutdown();
+    fixture.run();
+
+    fixture.disk.delete("orders-3");
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
   }
 
   @Test

@@ -246,6 +246,7 @@ final class LogCatalog {
       Segment first = Segment.create(storage, name, 0);
       LogState state = stateOf(id, logConfig, LogRecovery.RecoveredLog.empty(first));
       state.created(first, occupant == Occupant.NOBODY && !isCopy && !eraser.isLeaving(name));
+      eraser.removeEarlierLog(id);
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
       if (e instanceof TooManyOpenFilesException && !isCopy) {

@@ -7,6 +7,7 @@ import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -18,6 +19,9 @@ final class LogEraser {
 
   /** How many logs have given up each directory name, but may still have open files. */
   private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
+
+  /** The erased logs whose renamed directories wait for the last readers. */
+  private final Map<TopicPartitionId, SegmentedLog> awaitingReaders = new ConcurrentHashMap<>();
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
@@ -77,6 +81,7 @@ final class LogEraser {
     }
     long bytes = log.sizeInBytes();
     host.space().addErasing(bytes);
+    awaitingReaders.put(log.id(), log);
     LOG.info(
         "deleting log partition={} path={}", log.id(), path(DirectoryOpener.deletedName(log.id())));
     appendLoop.execute(
@@ -117,6 +122,16 @@ final class LogEraser {
     return done;
   }
 
+  /**
+   * Call when a replica gets a new log. A start takes the renamed directory of the earlier log as
+   * proof that the replica was erased, so that directory would hide a loss of the new log.
+   */
+  void removeEarlierLog(TopicPartitionId id) {
+    if (awaitingReaders.remove(id) != null) {
+      disk.run(() -> removeRenamed(id)); // Readers keep the files that they have open.
+    }
+  }
+
   void eraseSetAside(SetAsideDirectory log) {
     String directory = log.directory();
     disk.run(
@@ -134,7 +149,9 @@ final class LogEraser {
   private void closeAndRemove(SegmentedLog log, long bytes) throws IOException {
     log.closeFiles();
     TopicPartitionId id = log.id();
-    if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
+    if (!awaitingReaders.remove(id, log)) {
+      host.space().addErasing(-bytes);
+    } else if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
       removeCounted(id, bytes);
     } else {
       shrinker.shrinkLog(

@@ -17,6 +17,7 @@ public final class BatchScanner {
 
   private static final int READ_AHEAD = 8 << 10;
   private static final int ATTRIBUTES = 21;
+  private static final long PLAUSIBLE_STEP_MS = 60_000;
 
   private final LogFile file;
   private final long limit;
@@ -25,6 +26,7 @@ public final class BatchScanner {
   private long position;
   private int size;
   private int at;
+  private long trustedTimestamp = -1;
 
   /**
    * @param position where a batch begins
@@ -117,6 +119,29 @@ public final class BatchScanner {
 
   public long maxTimestamp() {
     return window.getLong(at + 35);
+  }
+
+  /**
+   * Like {@link #maxTimestamp}, for a value that retention will rely on. One flipped bit could make
+   * a segment expire on all replicas, so the checksum is verified whenever the time jumps.
+   *
+   * @param ifDamaged the result if the checksum is wrong, or the batch cannot be read
+   */
+  long checkedMaxTimestamp(long ifDamaged) {
+    long timestamp = maxTimestamp();
+    boolean isPlausible =
+        trustedTimestamp >= 0
+            && timestamp >= 0
+            && Math.abs(timestamp - trustedTimestamp) <= PLAUSIBLE_STEP_MS;
+    try {
+      if (isPlausible || isCrcValid()) {
+        trustedTimestamp = timestamp;
+        return timestamp;
+      }
+      return ifDamaged;
+    } catch (IOException unreadable) {
+      return ifDamaged; // A read of the batch reports the failure.
+    }
   }
 
   public long producerId() {

@@ -797,10 +797,11 @@ public final class Segment {
     Entry start = indexed(Key.OFFSET, last - 1);
     long next = baseOffset + start.relativeOffset();
     long timestamp = start.maxTimestampBefore();
+    long writtenMs = modifiedMs();
     BatchScanner batches = new BatchScanner(file(), start.position(), endPosition());
     while (hasNext(batches, endsAtReadError) && batches.lastOffset() < offset) {
       next = batches.lastOffset() + 1;
-      timestamp = Math.max(timestamp, batches.maxTimestamp());
+      timestamp = Math.max(timestamp, batches.checkedMaxTimestamp(writtenMs));
     }
     return new Rest(batches.position(), next, timestamp);
   }

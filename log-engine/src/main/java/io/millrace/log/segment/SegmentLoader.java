@@ -229,9 +229,11 @@ public final class SegmentLoader {
       if (checkpoint != null) {
         walk.skipTo(checkpoint);
       }
+      long writtenMs = storage.modifiedMs(path);
       String problem;
       try {
-        problem = walk.run(new BatchScanner(file, walk.end, size), recoveryPoint, visitor);
+        problem =
+            walk.run(new BatchScanner(file, walk.end, size), recoveryPoint, writtenMs, visitor);
       } catch (IOException e) {
         if (walk.nextOffset >= recoveryPoint) {
           throw e; // not to be cut off as torn: it may have been flushed beyond the recovery point
@@ -367,8 +369,13 @@ public final class SegmentLoader {
       hasMarkers = !checkpoint.aborted().isEmpty();
     }
 
-    /** Walks as far as batches are good; returns what is wrong with the next. */
-    String run(BatchScanner batches, long verifyFrom, BatchVisitor visitor) throws IOException {
+    /**
+     * Walks as far as batches are good; returns what is wrong with the next.
+     *
+     * @param writtenMs replaces a damaged timestamp before {@code verifyFrom}
+     */
+    String run(BatchScanner batches, long verifyFrom, long writtenMs, BatchVisitor visitor)
+        throws IOException {
       while (batches.next()) {
         if (batches.baseOffset() < nextOffset) {
           return "batch at offset "
@@ -377,7 +384,8 @@ public final class SegmentLoader {
               + nextOffset
               + " was expected";
         }
-        if (batches.lastOffset() >= verifyFrom && !batches.isCrcValid()) {
+        boolean verifies = batches.lastOffset() >= verifyFrom;
+        if (verifies && !batches.isCrcValid()) {
           return "checksum of the batch at offset " + batches.baseOffset() + " is wrong";
         }
         if (batches.baseOffset() > nextOffset && overlapsTheNext(batches)) {
@@ -387,7 +395,7 @@ public final class SegmentLoader {
         if (refusal != null) {
           return refusal;
         }
-        take(batches);
+        take(batches, verifies ? batches.maxTimestamp() : batches.checkedMaxTimestamp(writtenMs));
       }
       return "no whole batch";
     }
@@ -395,7 +403,7 @@ public final class SegmentLoader {
     /** Walks over flushed batches, where a read error is damage like any other. */
     String runFlushed(BatchScanner batches, long verifyFrom) throws TooManyOpenFilesException {
       try {
-        return run(batches, verifyFrom, batch -> null);
+        return run(batches, verifyFrom, -1, batch -> null);
       } catch (TooManyOpenFilesException e) {
         throw e; // this does not mean that the segment is damaged
       } catch (IOException e) {
@@ -412,7 +420,7 @@ public final class SegmentLoader {
       return following >= 0 && following <= batch.lastOffset();
     }
 
-    private void take(BatchScanner batch) {
+    private void take(BatchScanner batch, long timestamp) {
       if (batch.position() - lastIndexed > indexInterval) {
         index.add(
             new SparseIndex.Entry(
@@ -420,9 +428,9 @@ public final class SegmentLoader {
         lastIndexed = batch.position();
       }
       if (firstTimestamp < 0) {
-        firstTimestamp = batch.maxTimestamp();
+        firstTimestamp = timestamp;
       }
-      maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
+      maxTimestamp = Math.max(maxTimestamp, timestamp);
       gapBeforeLast = batch.baseOffset() > nextOffset ? nextOffset : -1;
       nextOffset = batch.lastOffset() + 1;
       end = batch.endPosition();
