@@ -92,6 +92,19 @@ public final class ErasureGate {
   }
 
   /**
+   * Completes when an elected replica may empty its log to continue after the uploaded records. The
+   * uploads may be from another history, even if the log ends before them, so all its records are
+   * set aside first.
+   *
+   * @param isWanted false when the replica's role has ended
+   */
+  static CompletableFuture<Void> permitRestartOfLeader(PartitionLog log, BooleanSupplier isWanted) {
+    return log.logStartOffset() < log.logEndOffset()
+        ? log.setAsideFrom(log.logStartOffset(), isWanted)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * Erases the objects of a purged topic.
    *
    * @return their number

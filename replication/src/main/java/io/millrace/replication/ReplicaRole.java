@@ -276,7 +276,7 @@ final class ReplicaRole {
               }
               if (failure != null) {
                 log.appendLoop().schedule(() -> leadAfterUploaded(state), STORE_RETRY_NANOS);
-              } else if (differsFromUploaded()) {
+              } else if (!tier.continuesUploaded()) {
                 setAsideAndLead(state, restart);
               } else {
                 restart.run();
@@ -288,7 +288,7 @@ final class ReplicaRole {
 
   private void setAsideAndLead(PartitionImage state, Runnable restart) {
     PartitionRole waiting = role;
-    ErasureGate.permitTruncation(log, 0, state, () -> waiting.equals(role))
+    ErasureGate.permitRestartOfLeader(log, () -> waiting.equals(role))
         .whenCompleteAsync(
             (granted, failure) -> {
               if (!isServing() || !state.equals(waitingToLead)) {
@@ -303,11 +303,6 @@ final class ReplicaRole {
             },
             task -> log.appendLoop().schedule(task, 0))
         .exceptionally(TaskFailures::reportIfBug);
-  }
-
-  /** Whether the log has other records than the store at the end of the uploads. */
-  private boolean differsFromUploaded() {
-    return !tier.continuesUploaded() && log.logEndOffset() >= tier.remote().nextOffset();
   }
 
   /** The registry then sets the whole log aside, which needs no space, and opens an empty log. */

@@ -359,7 +359,7 @@ final class TieredCluster implements AutoCloseable {
     /** Whether new metadata no longer reach it. */
     boolean isCutOff;
 
-    private final LogManager logs;
+    final LogManager logs;
     private final PartitionRegistry registry;
     private MetadataImage seen = MetadataImage.EMPTY;
     private boolean fetches;

@@ -4,12 +4,15 @@ import static io.millrace.replication.TieredCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.TransactionMarker;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.replication.tier.PartitionTier;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.Operation;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +112,38 @@ class TieredPitfallsTest {
     cluster.elect(1);
 
     assertThat(cluster.consumeAll()).isEqualTo(names("b", 0, followsFirst ? 5 : 4));
+  }
+
+  @Test
+  void leaderWithOtherRecordsThanTheUploaded_setsThemAside_evenIfItsLogEndsBeforeThem() {
+    cluster.configure("remote.log.copy.disable=true");
+    cluster.produce("lost", 3);
+    cluster.start(2);
+    cluster.elect(2);
+    cluster.configure("remote.log.copy.disable=false");
+    cluster.produce("b", 7);
+    cluster.pass(5);
+
+    cluster.elect(1);
+
+    assertThat(cluster.consumeAll()).isEqualTo(names("b", 0, 6));
+    assertThat(cluster.broker(1).logs.setAsideLogs())
+        .extracting(SetAsideLog::records)
+        .containsExactly(3L);
+  }
+
+  @Test
+  void newReplica_skipsNoUploadsThatARecoveredQuorumWouldNotFind() {
+    cluster.fault(Fault.FAIL, Operation.PUT, "committed/");
+    cluster.produce("a", 5);
+    cluster.pass(5);
+    assertThat(cluster.leader().tier().remote().endOffset()).isPositive();
+
+    CompletableFuture<PartitionTier.Restart> restart =
+        cluster.start(2).replica().tier().prepareRestart();
+    cluster.pass(1);
+
+    assertThat(restart).isCompletedExceptionally();
   }
 
   @Test // KAFKA-15388

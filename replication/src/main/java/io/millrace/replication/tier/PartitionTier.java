@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -320,7 +321,9 @@ public final class PartitionTier {
         done ->
             continuesUploaded()
                 ? CompletableFuture.<Runnable>completedFuture(() -> {})
-                : prepareRestart().thenApply(restart -> restart::run));
+                // The uploader marks the manifest. A restore may not own the store yet.
+                : prepareRestart(name -> CompletableFuture.completedFuture(null))
+                    .thenApply(restart -> restart::run));
   }
 
   private boolean awaitsRecovery() {
@@ -366,13 +369,23 @@ public final class PartitionTier {
   }
 
   /**
-   * Downloads what the log needs to continue after the uploaded records. Completes on the append
-   * loop.
+   * Downloads what a follower's log needs to continue after the uploaded records. The log will lack
+   * those records, so their manifest must have the marker by which a recovered quorum finds it.
+   * Completes on the append loop.
    */
   public CompletableFuture<Restart> prepareRestart() {
+    return prepareRestart(objects::ensureMarked);
+  }
+
+  /**
+   * @param onManifest gets the name of the manifest, and must succeed before the restart
+   */
+  private CompletableFuture<Restart> prepareRestart(
+      Function<String, CompletableFuture<Void>> onManifest) {
     RemoteLog now = remote;
     return objects
         .manifestOf(now.startOffset() > now.endOffset() ? RemoteLog.NONE : now)
+        .thenCompose(manifest -> onManifest.apply(manifest.name()).thenApply(done -> manifest))
         .thenApply(manifest -> new Restart(now.nextOffset(), manifest.end().producers()))
         .whenCompleteAsync(
             (restart, failure) -> {
