@@ -215,6 +215,12 @@ public enum Check {
       "Consumers of {topic} cannot read the records that are only in the object store.",
       "Turn tiering on with the command below. Then run 'millrace storage repair'.",
       "millrace configs alter --topic {topic} remote.storage.enable=true"),
+  PARTITIONS_UNLISTED(
+      Severity.PROBLEM,
+      "topics with uploaded partitions that the metadata does not list",
+      "Consumers of {topic} cannot read the records of these partitions.",
+      "Add the missing partitions. Then run 'millrace storage repair'.",
+      "millrace topics alter {topic} --partitions COUNT"),
   STRAY_OBJECTS(
       Severity.WARNING,
       "unknown topics in the object store",

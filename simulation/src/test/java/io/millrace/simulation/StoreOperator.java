@@ -13,6 +13,7 @@ import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RepairStorageResponse;
 import io.millrace.server.storage.ClusterMetadata;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +45,7 @@ final class StoreOperator {
   private final SimulatedStore store;
   private final Map<Life, StoreJobs> jobs = new HashMap<>();
 
-  /** The adopted topics that are tiered again, and still need {@code storage repair}. */
+  /** The topics that are tiered or complete again, and still need {@code storage repair}. */
   private final Set<String> unrepaired = new TreeSet<>();
 
   StoreOperator(ClusterLife life, SimulatedStore store) {
@@ -126,6 +128,12 @@ final class StoreOperator {
       var change = new AlterConfigs.ResourceChange(ConfigResource.topic(topic), List.of(on), false);
       unrepaired.add(topic);
       new Metadata(machine.node.metadata()).send(new AlterConfigs(List.of(change), false));
+    } else if (finding.is(Check.PARTITIONS_UNLISTED)) {
+      cluster.reach("partitions from the store are added again");
+      int count = Objects.requireNonNull(life.image().topics().topic(topic)).partitions().size();
+      var growth = new CreatePartitions.Growth(topic, count + 1, List.of());
+      unrepaired.add(topic);
+      new Metadata(machine.node.metadata()).send(new CreatePartitions(List.of(growth), false));
     } else if (new RecoveryNotes(life.store()).generation() > 0) {
       repairManifests(topic); // no fault loses objects, so only a recovery can call for this
     }

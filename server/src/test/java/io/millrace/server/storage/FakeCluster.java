@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
@@ -80,6 +82,11 @@ final class FakeCluster implements ClusterMetadata {
     topics = topics.withPurged(topics.purged().with(id, new Purge(1, List.of())));
   }
 
+  /** Marks the metadata as recovered. */
+  void recover() {
+    setConfig(new ConfigRecord(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1"));
+  }
+
   @Override
   public MetadataImage image() {
     return image;
@@ -89,16 +96,19 @@ final class FakeCluster implements ClusterMetadata {
   public <R extends ControllerResponse> R send(ControllerRequest<R> request) {
     ControlDecision<R> decision = request.decide(image, context);
     for (MetadataChange change : decision.changes()) {
-      ConfigRecord config = (ConfigRecord) requireNonNull(change.record());
-      image =
-          new MetadataImage(
-              image.revision() + 1,
-              1,
-              image.cluster(),
-              topics,
-              image.configs().with(config.resource(), config.config(), config.setTo()),
-              0);
+      setConfig((ConfigRecord) requireNonNull(change.record()));
     }
     return decision.response();
+  }
+
+  private void setConfig(ConfigRecord config) {
+    image =
+        new MetadataImage(
+            image.revision() + 1,
+            1,
+            image.cluster(),
+            topics,
+            image.configs().with(config.resource(), config.config(), config.setTo()),
+            0);
   }
 }

@@ -111,6 +111,26 @@ class UpkeepTest {
   }
 
   @Test
+  void partitionThatARecoveryHasMissed_isReported() throws IOException {
+    cluster.createTopic(TOPIC, new RemoteLog(1, "a", 0, 1, 0, 1));
+    cluster.recover();
+    put(
+        "topics/" + TOPIC + "/0/committed/a",
+        "topics/" + TOPIC + "/2/committed/a",
+        "topics/" + TOPIC + "/10/a.log");
+    var unlisted = new UnlistedUploads(store);
+    List<Finding> findings = new ArrayList<>();
+
+    unlisted.search();
+    unlisted.report(findings::add);
+
+    assertThat(findings)
+        .extracting(Finding::cause)
+        .containsExactly(
+            "Topic " + TOPIC + " has 3 partitions in the store, but only 1 in the metadata");
+  }
+
+  @Test
   void sweepOfANewCluster_removesNothing() throws IOException {
     put(SEGMENT);
 
