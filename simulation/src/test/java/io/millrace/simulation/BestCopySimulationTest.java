@@ -69,7 +69,7 @@ class BestCopySimulationTest {
           incident.write(2);
           incident.stop(1);
           incident.life.model.historiesPartAt(
-              incident.life.model.ends()); // the model then looks for the records
+              incident.life.model.moment()); // the model then looks for the records
           incident.write(8);
           incident.crash(2);
           if (isDamaged) {
@@ -219,7 +219,7 @@ class BestCopySimulationTest {
           incident.create(1, 2, 1);
           incident.write(2);
           incident.stop(1);
-          incident.life.model.historiesPartAt(incident.life.model.ends());
+          incident.life.model.historiesPartAt(incident.life.model.moment());
           incident.write(200);
           incident.stop(2);
           incident.start(1);

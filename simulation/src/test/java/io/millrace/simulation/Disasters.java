@@ -18,7 +18,6 @@ import io.millrace.metadata.recovery.RecoveredState;
 import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
-import io.millrace.simulation.Invariants.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,8 +51,8 @@ final class Disasters {
     QUORUM_AND_DISKS_RESTORED
   }
 
-  /** The metadata, the disks and the ends of the partitions at one moment. */
-  private record Snapshot(KvView store, Map<Integer, Machine.Copy> disks, Map<Place, Long> ends) {}
+  /** The metadata and the disks at a {@link RecordModel#moment}. */
+  private record Snapshot(KvView store, Map<Integer, Machine.Copy> disks, long moment) {}
 
   private final ClusterLife life;
   private final SimulatedCluster cluster;
@@ -73,7 +72,7 @@ final class Disasters {
   void takeSnapshot() {
     Map<Integer, Machine.Copy> disks = new TreeMap<>();
     life.machines.forEach(machine -> disks.put(machine.node.id, machine.copy()));
-    snapshots.add(new Snapshot(life.store(), disks, model.ends()));
+    snapshots.add(new Snapshot(life.store(), disks, model.moment()));
     cluster.note("snapshot at revision " + life.store().revision());
   }
 
@@ -342,7 +341,7 @@ final class Disasters {
     older.forEach(this::excuseLogsAside);
     model.quorumLost(Set.of(), older, Set.of(), place -> true);
     if (!older.isEmpty() || witnesses.size() < cluster.brokers()) {
-      model.historiesPartAt(snapshot.ends);
+      model.historiesPartAt(snapshot.moment);
     }
     cluster.note(
         "the quorum and the disks " + older + " go back to revision " + snapshot.store.revision());

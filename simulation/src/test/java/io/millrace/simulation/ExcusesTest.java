@@ -82,7 +82,7 @@ class ExcusesTest {
     incident.write(2);
     Machine.Copy disk = incident.snapshot(1);
     KvView metadata = life.store();
-    life.model.historiesPartAt(life.model.ends());
+    life.model.historiesPartAt(life.model.moment());
     incident.write(3);
     incident.pass(7);
     life.loseLeader();

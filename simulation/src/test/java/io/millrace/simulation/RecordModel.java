@@ -51,6 +51,9 @@ final class RecordModel {
   private static final class Entry {
     final Item item;
 
+    /** The number of entries that the model had made before this one. */
+    final long serial;
+
     /** A fault has harmed every replica that had to have this record. */
     boolean mayBeLost;
 
@@ -60,8 +63,9 @@ final class RecordModel {
     /** The brokers from whose logs a fault may have removed this record. */
     final Set<Integer> removedFrom = new TreeSet<>();
 
-    Entry(Item item) {
+    Entry(Item item, long serial) {
       this.item = item;
+      this.serial = serial;
     }
   }
 
@@ -162,6 +166,7 @@ final class RecordModel {
 
   private boolean hasFoundDisplaced;
   private long acknowledged;
+  private long entriesMade;
   private Consumer<Uuid> onExcuse = topicId -> {};
   private final Set<Excuse> allowed = EnumSet.allOf(Excuse.class);
   private final IntPredicate isServing;
@@ -486,17 +491,23 @@ final class RecordModel {
     return ends;
   }
 
-  /** From these ends on, two histories may write. Lasts until {@link #historiesAreMerged}. */
-  void historiesPartAt(Map<Place, Long> ends) {
+  /** Separates the records that are known now from all later ones. */
+  long moment() {
+    return entriesMade;
+  }
+
+  /**
+   * From a {@link #moment} on, two histories may write. Lasts until {@link #historiesAreMerged}.
+   */
+  void historiesPartAt(long moment) {
     if (!allowed.contains(Excuse.TWO_HISTORIES)) {
       return;
     }
     twoHistories = true;
     partitions.keySet().forEach(place -> onExcuse.accept(place.topicId()));
-    partitions.forEach(
-        (place, partition) ->
-            partition.entries.forEach(
-                (offset, entry) -> entry.mayBeDisplaced |= offset >= ends.getOrDefault(place, 0L)));
+    for (Partition partition : partitions.values()) {
+      partition.entries.values().forEach(entry -> entry.mayBeDisplaced |= entry.serial >= moment);
+    }
   }
 
   void historiesAreMerged() {
@@ -674,7 +685,7 @@ final class RecordModel {
       displace(place, known);
       partition(place).overwritten.add(known.item.key);
     }
-    Entry entry = new Entry(item);
+    Entry entry = new Entry(item, entriesMade++);
     entries.put(offset, entry);
     return entry;
   }

@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes records, tombstones and aborted transactions to every replica that believes that it leads.
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Writers {
   static final String REFUSED = "a write is refused to keep the reserve";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Writers.class);
   private static final long MILLI = 1_000_000L;
   private static final int TIMEOUT_MS = 1_000;
   private static final long FIRST_PRODUCER_ID = 1L << 60;
@@ -136,6 +139,7 @@ final class Writers {
     onSuccess(
         leader.append(batch.build().toHeap(), (short) -1, TIMEOUT_MS, -1),
         result -> {
+          LOG.info("{} is acknowledged at {} of {}", item, result.baseOffset(), leader.id());
           model.acknowledged(placeOf(leader), result.baseOffset(), item);
           acknowledged.run();
         });
