@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.protocol.Uuid;
 import io.millrace.testing.Seeds;
@@ -101,6 +103,23 @@ class SetAsideLogTest {
     }
     assertThat(fixture.manager.damagedLogs()).isEmpty();
     return died;
+  }
+
+  @Test
+  void supersededCopyOfACompactedLog_isNotDamaged_althoughItsNewTopicIsNotCompacted() {
+    LogFixture fixture = new LogFixture("cleanup.policy", "compact");
+    fixture.log.appendAsFollower(Batches.ofLeader(0, 0, 1000, "a"));
+    fixture.log.appendAsFollower(Batches.ofLeader(5, 0, 1000, "b"));
+    ManualLoop.runAll(fixture.appendLoop);
+    supersede(fixture);
+
+    fixture.log =
+        fixture.manager.getOrCreate(
+            fixture.manager.setAsideLogs().get(0).id(), LogFixture.settings());
+    fixture.run();
+
+    assertThat(fixture.log.damage()).isNull();
+    assertThat(fixture.values()).containsExactly("a", "b");
   }
 
   @Test

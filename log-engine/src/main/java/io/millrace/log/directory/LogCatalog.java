@@ -671,7 +671,12 @@ final class LogCatalog {
         checkpointer.writeEntry(known);
       }
       setAsideLogs.moveBack(aside, id);
-      SegmentedLog log = recoverAndServe(known, logConfig);
+      LogRecovery.RecoveredLog recovered = recover(known, logConfig);
+      // Only a deleted topic keeps its configs. Any other log may have gaps from a compaction.
+      boolean isEndConfirmed =
+          aside.reason() != Reason.DELETED && recovered.logEnd() == aside.note().endOffset();
+      SegmentedLog log =
+          serve(id, logConfig, isEndConfirmed ? recovered.withConfirmedEnd() : recovered);
       LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
       return log;
     } catch (DamagedSegmentException e) {
@@ -690,7 +695,7 @@ final class LogCatalog {
     try {
       SegmentCheckpoint.delete(storage, name); // It may cover records of a damaged journal.
       PartitionMetadata.restore(storage, known.id());
-      return recoverAndServe(known, logConfig);
+      return serve(known.id(), logConfig, recover(known, logConfig));
     } catch (DamagedSegmentException e) {
       throw e;
     } catch (IOException e) {
@@ -699,9 +704,9 @@ final class LogCatalog {
     }
   }
 
-  private SegmentedLog recoverAndServe(OffsetsCheckpoint.Entry known, LogConfig logConfig)
-      throws IOException {
-    LogState state = stateOf(known.id(), logConfig, recover(known, logConfig));
+  private SegmentedLog serve(
+      TopicPartitionId id, LogConfig logConfig, LogRecovery.RecoveredLog recovered) {
+    LogState state = stateOf(id, logConfig, recovered);
     SegmentedLog log = new SegmentedLog(state, appendLoop, host);
     log.configure(logConfig);
     logs.put(log.directory(), log);

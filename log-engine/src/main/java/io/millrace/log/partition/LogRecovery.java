@@ -84,6 +84,22 @@ public final class LogRecovery {
           -1,
           false);
     }
+
+    /** The same log, whose last batch is known to have the right base offset. */
+    @Internal
+    public RecoveredLog withConfirmedEnd() {
+      return new RecoveredLog(
+          segments,
+          epochs,
+          producers,
+          logStart,
+          highWatermark,
+          logEnd,
+          cleanedTo,
+          damage,
+          -1,
+          hasFormerSegments);
+    }
   }
 
   private final LogStorage storage;
