@@ -221,12 +221,15 @@ final class BestCopyElections {
     long now = clock.monotonicNanos();
     Election election = new Election(topic.id(), state.partition(), state.leaderEpoch());
     long since = waitingSince.getOrDefault(election, now);
+    long overdue = now - since - sessionNanos * (isClean ? 1 : SESSIONS_BEFORE_A_LOSS);
+    // A broker that registers near the end of the wait needs time for its report.
+    IntPredicate hasTimeLeft =
+        id -> overdue < 0 || (overdue < sessionNanos && id != proposed && hasJustStarted(id));
     if (state.replicas().size() > 1
-        && now - since < sessionNanos * (isClean ? 1 : SESSIONS_BEFORE_A_LOSS)
         && state.replicas().stream()
-            .anyMatch(id -> isMissing.test(id) && isAwaited(id, state, proposed))) {
+            .anyMatch(
+                id -> isMissing.and(hasTimeLeft).test(id) && isAwaited(id, state, proposed))) {
       stillWaiting.put(election, since);
-
       return state;
     }
     int best = BestCopyRule.choose(state, proposed, logs);
@@ -257,10 +260,12 @@ final class BestCopyElections {
       return mayReport(broker);
     }
     // If the proposed leader has only just started, the other brokers are probably starting too.
-    Start start = starts.get(proposed);
-    return start != null
-        && clock.monotonicNanos() - start.nanos() < sessionNanos
-        && (state.isElectable(broker) || !state.isElectable(proposed));
+    return hasJustStarted(proposed) && (state.isElectable(broker) || !state.isElectable(proposed));
+  }
+
+  private boolean hasJustStarted(int broker) {
+    Start start = starts.get(broker);
+    return start != null && clock.monotonicNanos() - start.nanos() < sessionNanos;
   }
 
   private boolean hasStoppedCleanly(int broker) {

@@ -65,6 +65,22 @@ class BestCopyElectionsTest {
   }
 
   @Test
+  void brokerThatStartsNearTheEndOfTheWait_getsTimeForItsReport() {
+    failTogether();
+    cluster.leader().featuresReported(1, 1, Feature.supported());
+    cluster.leader().featuresReported(2, 2, Feature.supported());
+    cluster.startBroker(1);
+    cluster.awaitActive(1);
+    cluster.time.runFor(SESSION * 3 / 4);
+
+    cluster.startBroker(2);
+    cluster.time.runFor(SESSION * 3 / 4);
+    assertThat(state().hasLeader()).isFalse();
+    cluster.time.runFor(SESSION / 2);
+    assertThat(state().hasLeader()).isTrue();
+  }
+
+  @Test
   void forcedElectionOfAnEarlierRelease_isRecordedAsUnclean() {
     failTogether();
     cluster.await(ReportRestore.of(1, new Uuid(7, 1), Map.of(), cluster.image()));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("thorough")
 class QuorumFaultsTest {
   static Stream<Arguments> runs() {
-    return Seeds.oneIn(8).stream()
+    return Seeds.oneIn(8, 3).stream()
         .flatMap(seed -> Stream.of(Arguments.of(3, seed), Arguments.of(5, seed)));
   }
 
