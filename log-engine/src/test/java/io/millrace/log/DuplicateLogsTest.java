@@ -4,10 +4,13 @@ import static io.millrace.log.LogFixture.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,6 +59,21 @@ class DuplicateLogsTest {
     fixture.run();
 
     assertOnlyTheNewerLogHasTheId();
+  }
+
+  @Test
+  void outdatedLog_doesNotStandInForADamagedOne() throws IOException {
+    write(fixture.disk, false, "a");
+    write(second, false, "a", "b");
+    fixture.manager.shutdown();
+    fixture.run();
+    second.cut("orders-3/" + SegmentFiles.name(0, SegmentFiles.LOG), 10);
+
+    start(fixture.disk, second);
+
+    assertThat(fixture.manager.log(ID)).isNull();
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
   }
 
   private void assertOnlyTheNewerLogHasTheId() {

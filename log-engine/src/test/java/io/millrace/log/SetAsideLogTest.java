@@ -123,6 +123,19 @@ class SetAsideLogTest {
   }
 
   @Test
+  void supersededLog_isNotOutdatedAsATopicOfItsOwn() {
+    LogFixture fixture = written();
+    fixture.log.markOutdated("the leader has other records");
+    fixture.run();
+    supersede(fixture);
+
+    open(fixture, fixture.manager.setAsideLogs().get(0).id());
+
+    assertThat(fixture.log.damage()).isNull();
+    assertThat(fixture.values()).containsExactly("b", "c");
+  }
+
+  @Test
   void setAsideLog_staysUntilItIsErased() throws IOException {
     LogFixture fixture = written();
     keep(fixture);

@@ -151,7 +151,7 @@ public final class DirectoryLogManager implements LogManager {
       locked.forEach(opening -> release(opening.served.hold()));
       throw e;
     }
-    manager.forgetMovedLogs();
+    manager.forgetMovedLogs(/* areInUse= */ false);
     manager.directories.stream()
         .map(Served::runtime)
         .filter(DirectoryRuntime::isOnline)
@@ -160,10 +160,13 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   /** A log that is missing in one directory may have been moved to another. */
-  private void forgetMovedLogs() {
+  private void forgetMovedLogs(boolean areInUse) {
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
-      if (unopened.get(id) instanceof Refused log && log(id) != null) {
-        log.runtime().forget(id);
+      SegmentedLog open = log(id);
+      if (unopened.get(id) instanceof Refused refused
+          && open != null
+          && (areInUse || !DuplicateLogs.supersedeIfBehind(holderOf(open), open, refused))) {
+        refused.runtime().forget(id);
         unopened.remove(id);
       }
     }
@@ -848,7 +851,7 @@ public final class DirectoryLogManager implements LogManager {
       unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));
-      forgetMovedLogs();
+      forgetMovedLogs(/* areInUse= */ true);
     }
     fresh.start();
     old.closeLater();

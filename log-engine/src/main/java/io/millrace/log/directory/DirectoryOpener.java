@@ -17,6 +17,7 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
+import io.millrace.protocol.Uuid;
 import io.millrace.recovery.LastStop;
 import io.millrace.recovery.LastStop.Checkpoint;
 import java.io.Closeable;
@@ -78,6 +79,17 @@ final class DirectoryOpener {
    */
   static String deletedName(TopicPartitionId id) {
     return DELETED_PREFIX + id.topicId() + "." + id.partition() + DELETED_SUFFIX;
+  }
+
+  /**
+   * A name that makes the next start remove a directory. It has a made-up topic id, because the
+   * real id would tell that start that the replica's log was erased.
+   *
+   * @param origin tells directories apart that get their names at the same moment
+   */
+  static String unrelatedDeletedName(TopicPartitionId id, String origin, Clock clock) {
+    Uuid unused = SetAsideDirectory.derivedId(origin + " " + clock.monotonicNanos());
+    return deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
   }
 
   /**

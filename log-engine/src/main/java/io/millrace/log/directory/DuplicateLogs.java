@@ -2,6 +2,8 @@ package io.millrace.log.directory;
 
 import io.millrace.log.EpochEnd;
 import io.millrace.log.directory.SetAsideDirectory.Key;
+import io.millrace.log.directory.UnopenedLog.Refused;
+import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -65,8 +67,32 @@ final class DuplicateLogs {
       if ((isInUse && twin instanceof Open) || !isAhead(copy, twin)) {
         copy.supersede();
       } else if (other.isOnline()) { // An offline directory is compared when it opens again.
-        twin.supersede();
+        supersedeOrFail(twin, other);
       }
+    }
+  }
+
+  /**
+   * Keeps an outdated log from standing in for a log that another directory could not recover. Call
+   * before the service begins.
+   *
+   * @return false if the open log may be the refused log, which was moved
+   */
+  static boolean supersedeIfBehind(DirectoryRuntime holder, SegmentedLog log, Refused refused) {
+    OffsetsCheckpoint.Entry known = refused.known();
+    boolean isBehind =
+        known != null && known.id().equals(log.id()) && log.logEndOffset() < known.recoveryPoint();
+    if (isBehind && holder.isOnline()) {
+      supersedeOrFail(new Open(holder.catalog(), log), holder);
+    }
+    return isBehind;
+  }
+
+  private static void supersedeOrFail(Copy copy, DirectoryRuntime holder) {
+    try {
+      copy.supersede();
+    } catch (IOException e) {
+      holder.failed(e);
     }
   }
 

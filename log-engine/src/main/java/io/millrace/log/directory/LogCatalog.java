@@ -86,7 +86,7 @@ final class LogCatalog {
     this.appendLoop = appendLoop;
     this.host = host;
     this.disk = disk;
-    this.eraser = new LogEraser(storage, appendLoop, host, disk, shrinker);
+    this.eraser = new LogEraser(storage, clock, appendLoop, host, disk, shrinker);
     this.tails = tails;
     this.checkpointer = checkpointer;
     this.setAsideLogs = new SetAsideLogs(storage, clock, disk, eraser);
@@ -246,7 +246,7 @@ final class LogCatalog {
       Segment first = Segment.create(storage, name, 0);
       LogState state = stateOf(id, logConfig, LogRecovery.RecoveredLog.empty(first));
       state.created(first, occupant == Occupant.NOBODY && !isCopy && !eraser.isLeaving(name));
-      eraser.removeEarlierLog(id);
+      eraser.disownEarlierLog(id, logConfig.fileDeleteDelayMs());
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
       if (e instanceof TooManyOpenFilesException && !isCopy) {

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
@@ -7,7 +8,6 @@ import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -20,10 +20,8 @@ final class LogEraser {
   /** How many logs have given up each directory name, but may still have open files. */
   private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
 
-  /** The erased logs whose renamed directories wait for the last readers. */
-  private final Map<TopicPartitionId, SegmentedLog> awaitingReaders = new ConcurrentHashMap<>();
-
   private final LogStorage storage;
+  private final Clock clock;
   private final EventLoop appendLoop;
   private final LogHost host;
   private final FlushLoopWork disk;
@@ -31,11 +29,13 @@ final class LogEraser {
 
   LogEraser(
       LogStorage storage,
+      Clock clock,
       EventLoop appendLoop,
       LogHost host,
       FlushLoopWork disk,
       FileShrinker shrinker) {
     this.storage = storage;
+    this.clock = clock;
     this.appendLoop = appendLoop;
     this.host = host;
     this.disk = disk;
@@ -81,7 +81,6 @@ final class LogEraser {
     }
     long bytes = log.sizeInBytes();
     host.space().addErasing(bytes);
-    awaitingReaders.put(log.id(), log);
     LOG.info(
         "deleting log partition={} path={}", log.id(), path(DirectoryOpener.deletedName(log.id())));
     appendLoop.execute(
@@ -126,10 +125,19 @@ final class LogEraser {
    * Call when a replica gets a new log. A start takes the renamed directory of the earlier log as
    * proof that the replica was erased, so that directory would hide a loss of the new log.
    */
-  void removeEarlierLog(TopicPartitionId id) {
-    if (awaitingReaders.remove(id) != null) {
-      disk.run(() -> removeRenamed(id)); // Readers keep the files that they have open.
+  void disownEarlierLog(TopicPartitionId id, long readersDelayMs) {
+    if (!isLeaving(id.directoryName())) {
+      return;
     }
+    String earlier = DirectoryOpener.deletedName(id);
+    disk.run(
+        () -> {
+          if (storage.exists(earlier)) {
+            String directory = DirectoryOpener.unrelatedDeletedName(id, earlier, clock);
+            storage.rename(earlier, directory);
+            disk.runLater(() -> shrinkAndDelete(directory), readersDelayMs);
+          }
+        });
   }
 
   void eraseSetAside(SetAsideDirectory log) {
@@ -137,8 +145,12 @@ final class LogEraser {
     disk.run(
         () -> {
           LOG.info("erasing a set-aside log partition={} path={}", log.id(), path(directory));
-          shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
+          shrinkAndDelete(directory);
         });
+  }
+
+  private void shrinkAndDelete(String directory) {
+    shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
   }
 
   private void rename(TopicPartitionId id) throws IOException {
@@ -149,9 +161,7 @@ final class LogEraser {
   private void closeAndRemove(SegmentedLog log, long bytes) throws IOException {
     log.closeFiles();
     TopicPartitionId id = log.id();
-    if (!awaitingReaders.remove(id, log)) {
-      host.space().addErasing(-bytes);
-    } else if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
+    if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
       removeCounted(id, bytes);
     } else {
       shrinker.shrinkLog(

@@ -9,6 +9,7 @@ import io.millrace.log.LogStorageException;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
@@ -223,6 +224,8 @@ final class SetAsideLogs {
     if (log.reason() == Reason.SUPERSEDED) {
       // Before the rename: after a crash, the directory must not pass for a log of the former id.
       PartitionMetadata.replace(storage, log.directory(), id.topicId());
+      // The note may only say that the log disagrees with its former leader. Reads find any damage.
+      LogDamage.forget(storage, log.directory());
     }
     storage.rename(log.directory(), id.directoryName());
     remove(log);
@@ -362,12 +365,8 @@ final class SetAsideLogs {
 
   /** Returns the name that the directory has afterwards. */
   private String renameForErasure(SetAsideDirectory log) {
-    TopicPartitionId id = log.id();
     String directory = log.directory();
-    // The next start removes this directory. The real topic id would mark a newer log as erased.
-    Uuid unused = SetAsideDirectory.derivedId(directory + " " + clock.monotonicNanos());
-    String erased =
-        DirectoryOpener.deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
+    String erased = DirectoryOpener.unrelatedDeletedName(log.id(), directory, clock);
     try {
       storage.rename(directory, erased);
       directory = erased;

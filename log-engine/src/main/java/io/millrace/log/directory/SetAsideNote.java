@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 record SetAsideNote(Uuid listedAs, OffsetsCheckpoint.Entry known, long endOffset, long sinceMs) {
   static final String FILE = "set-aside";
 
-  /** Writes in place, because a note counts only after its directory was renamed. */
+  /**
+   * Writes in place, because a first note counts only after its directory was renamed. A later note
+   * needs no new space, so a full disk cannot destroy the first.
+   */
   void write(LogStorage storage, String directory, boolean durably) throws IOException {
     String text =
         String.format(
@@ -39,9 +42,10 @@ record SetAsideNote(Uuid listedAs, OffsetsCheckpoint.Entry known, long endOffset
             known.cleanedTo(),
             endOffset,
             sinceMs);
+    byte[] bytes = withChecksum(text).getBytes(StandardCharsets.UTF_8);
     try (LogFile file = storage.open(AtomicFile.join(directory, FILE), true)) {
-      file.truncate(0);
-      file.write(ByteBuffer.wrap(withChecksum(text).getBytes(StandardCharsets.UTF_8)), 0);
+      file.write(ByteBuffer.wrap(bytes), 0);
+      file.truncate(bytes.length);
       if (durably) {
         file.force();
       }

@@ -5,7 +5,6 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.LogRead;
 import io.millrace.log.SetAsideLog;
-import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.partition.SegmentedLog;
@@ -13,7 +12,6 @@ import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
-import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -67,10 +65,7 @@ final class TailCopy {
     this.setAside = setAside;
     this.next = Math.max(from, log.lostStartEnd());
     this.end = log.logEndOffset();
-    Uuid unused = SetAsideDirectory.derivedId(log.id() + " " + clock.monotonicNanos());
-    this.directory =
-        DirectoryOpener.deletedName(
-            new TopicPartitionId(unused, log.id().topic(), log.id().partition()));
+    this.directory = DirectoryOpener.unrelatedDeletedName(log.id(), log.id().toString(), clock);
   }
 
   /** Any thread. */

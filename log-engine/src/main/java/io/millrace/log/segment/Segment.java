@@ -19,6 +19,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -797,13 +798,21 @@ public final class Segment {
     Entry start = indexed(Key.OFFSET, last - 1);
     long next = baseOffset + start.relativeOffset();
     long timestamp = start.maxTimestampBefore();
-    long writtenMs = modifiedMs();
+    long writtenMs = modifiedMsIfPresent();
     BatchScanner batches = new BatchScanner(file(), start.position(), endPosition());
     while (hasNext(batches, endsAtReadError) && batches.lastOffset() < offset) {
       next = batches.lastOffset() + 1;
       timestamp = Math.max(timestamp, batches.checkedMaxTimestamp(writtenMs));
     }
     return new Rest(batches.position(), next, timestamp);
+  }
+
+  private long modifiedMsIfPresent() throws IOException {
+    try {
+      return modifiedMs();
+    } catch (NoSuchFileException removedByHand) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /** One past the last offset that {@link #truncatedTo} leaves. */
