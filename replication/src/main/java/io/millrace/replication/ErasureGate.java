@@ -13,6 +13,7 @@ import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,19 @@ public final class ErasureGate {
   }
 
   /**
+   * Whether the log of a replica that leaves must be set aside instead of erased.
+   *
+   * @param log null if the log is closed
+   * @param state the last state that has the replica, because a completed move forgets the election
+   */
+  static boolean mayHaveGivenUpRecords(@Nullable PartitionLog log, PartitionImage state) {
+    if (log == null) {
+      return state.lost() || state.loss().uncleanEpoch() > 0;
+    }
+    return log.logEndOffset() > 0 && (state.lost() || predatesUncleanElection(log, state));
+  }
+
+  /**
    * Completes when a replica may remove its records from an offset on, because its leader has other
    * records there. Records that may have been acknowledged are set aside first.
    *
@@ -88,19 +102,6 @@ public final class ErasureGate {
     long acknowledgedEnd = isFromOtherHistory ? log.logEndOffset() : log.highWatermark();
     return from < acknowledgedEnd
         ? log.setAsideFrom(from, isWanted)
-        : CompletableFuture.completedFuture(null);
-  }
-
-  /**
-   * Completes when an elected replica may empty its log to continue after the uploaded records. The
-   * uploads may be from another history, even if the log ends before them, so all its records are
-   * set aside first.
-   *
-   * @param isWanted false when the replica's role has ended
-   */
-  static CompletableFuture<Void> permitRestartOfLeader(PartitionLog log, BooleanSupplier isWanted) {
-    return log.logStartOffset() < log.logEndOffset()
-        ? log.setAsideFrom(log.logStartOffset(), isWanted)
         : CompletableFuture.completedFuture(null);
   }
 

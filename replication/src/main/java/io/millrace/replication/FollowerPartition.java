@@ -161,13 +161,13 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /**
-   * A replica also counts as wiped after a full disk, so it can have records that the leader lacks.
+   * The target of a move can have records that an unclean leader lacks. So can a wiped replica,
+   * because a full disk also counts as wiped.
    */
   static boolean isBeingFilled(PartitionLog log, PartitionImage state, int nodeId) {
-    boolean isWiped =
-        state.wiped().contains(nodeId)
-            && (log.logEndOffset() == 0 || !ErasureGate.predatesUncleanElection(log, state));
-    return (state.isBeingAdded(nodeId) || isWiped) && !state.isElectable(nodeId);
+    return (state.isBeingAdded(nodeId) || state.wiped().contains(nodeId))
+        && !state.isElectable(nodeId)
+        && (log.logEndOffset() == 0 || !ErasureGate.predatesUncleanElection(log, state));
   }
 
   /** The same role for another fetcher. */

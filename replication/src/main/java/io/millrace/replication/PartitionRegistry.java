@@ -562,7 +562,9 @@ public final class PartitionRegistry implements ImageListener {
           .exceptionally(TaskFailures::reportIfBug);
     } else if (!(now instanceof Moved)) {
       states.remove(id); // requests must not find a stopped replica
-      states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context)));
+      PartitionImage before = change.before();
+      boolean keepsLog = before != null && ErasureGate.mayHaveGivenUpRecords(logs.log(id), before);
+      states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context), keepsLog));
     }
   }
 

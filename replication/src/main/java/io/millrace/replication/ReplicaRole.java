@@ -276,32 +276,14 @@ final class ReplicaRole {
               }
               if (failure != null) {
                 log.appendLoop().schedule(() -> leadAfterUploaded(state), STORE_RETRY_NANOS);
-              } else if (!tier.continuesUploaded()) {
-                setAsideAndLead(state, restart);
+              } else if (!tier.continuesUploaded() && log.logStartOffset() < log.logEndOffset()) {
+                // The uploads may be from another history, even if the log ends before them.
+                giveUpLog(state.leaderEpoch());
               } else {
                 restart.run();
                 onRole.accept(become(role, state));
               }
             })
-        .exceptionally(TaskFailures::reportIfBug);
-  }
-
-  private void setAsideAndLead(PartitionImage state, Runnable restart) {
-    PartitionRole waiting = role;
-    ErasureGate.permitRestartOfLeader(log, () -> waiting.equals(role))
-        .whenCompleteAsync(
-            (granted, failure) -> {
-              if (!isServing() || !state.equals(waitingToLead)) {
-                return;
-              }
-              if (failure != null) {
-                giveUpLog(state.leaderEpoch());
-                return;
-              }
-              restart.run();
-              onRole.accept(become(role, state));
-            },
-            task -> log.appendLoop().schedule(task, 0))
         .exceptionally(TaskFailures::reportIfBug);
   }
 

@@ -125,7 +125,7 @@ final class UnusedLogs {
    * were lost right afterwards, this log would be the only copy. So the log stays until another
    * broker is certain to be the leader.
    *
-   * @return whether the log was erased
+   * @return whether the log was erased or set aside
    */
   boolean eraseIfDue(Moved moved) {
     ErasureGate gate = new ErasureGate(applied.get());
@@ -135,11 +135,24 @@ final class UnusedLogs {
             && gate.hasMoved(moved.id(), context.nodeId())
             && moved.led().isLedForLong(state)
             && moved.stopped().isDone();
-    if (isDue) {
-      states.remove(moved.id());
+    if (!isDue || (moved.keepsLog() && !trySetAside(moved.id()))) {
+      return false;
+    }
+    states.remove(moved.id());
+    if (!moved.keepsLog()) {
       gate.eraseMovedLog(logs, moved.id(), context.nodeId());
     }
-    return isDue;
+    return true;
+  }
+
+  private boolean trySetAside(TopicPartitionId id) {
+    try {
+      logs.setAside(id);
+      return true;
+    } catch (LogStorageException e) { // The directory has reported its failure.
+      LOG.debug("cannot set the log of a moved replica aside yet partition={}", id, e);
+      return false;
+    }
   }
 
   private Action settle(TopicPartitionId id, Assignment assignment, Log log) {
@@ -164,7 +177,11 @@ final class UnusedLogs {
     ReplicaState now = states.get(id);
     if (!(now instanceof Moved || now instanceof Closing)) {
       LOG.info("found a log from before a move to other brokers, partition={}", id);
-      states.set(new Moved(id, CompletableFuture.completedFuture(null), new EpochTimer(context)));
+      PartitionImage state = stateOf(id);
+      boolean keepsLog = state != null && ErasureGate.mayHaveGivenUpRecords(logs.log(id), state);
+      states.set(
+          new Moved(
+              id, CompletableFuture.completedFuture(null), new EpochTimer(context), keepsLog));
     }
   }
 

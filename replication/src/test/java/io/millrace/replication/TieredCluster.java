@@ -138,6 +138,7 @@ final class TieredCluster implements AutoCloseable {
 
   void elect(int id) {
     setState(state().next(id, List.of(id)).withoutEligible(any -> true));
+    pass(0);
   }
 
   Manifest latestInStore() {
@@ -203,6 +204,8 @@ final class TieredCluster implements AutoCloseable {
 
   void pass(long seconds) {
     loop.advanceMillis(seconds * 1000);
+    brokers.values().forEach(broker -> broker.registry.repair()); // as StorageKeeper does
+    loop.advanceMillis(0);
   }
 
   static List<String> names(String prefix, int from, int to) {

@@ -197,6 +197,32 @@ class BestCopySimulationTest {
   }
 
   @Test
+  void copyThatIsMovedAwayAfterAnUncleanElection_isSetAside() throws IOException {
+    play(
+        incident -> {
+          incident.create(1, 2, 1);
+          incident.write(2);
+          incident.stop(1);
+          incident.life.model.historiesPartAt(incident.life.model.moment());
+          incident.write(8);
+          incident.crash(2);
+          incident.start(1);
+          incident.pass(3);
+          incident.electUncleanly();
+          incident.life.cluster.network().cut(2, 1);
+          incident.start(2);
+          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(1));
+          incident.ask(
+              new AlterPartitionReassignments(List.of(move), true),
+              () -> incident.state().replicas().equals(List.of(1)));
+          incident.life.model.historiesAreMerged();
+          incident.life.repair();
+          incident.pass(3);
+          assertThat(incident.life.model.displaced()).hasSize(8);
+        });
+  }
+
+  @Test
   void moveToAnotherLeader_isNoUncleanElection() throws IOException {
     play(
         incident -> {

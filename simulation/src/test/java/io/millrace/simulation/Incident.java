@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -8,6 +9,7 @@ import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.ElectLeaders;
+import io.millrace.protocol.record.RecordBatch;
 import io.millrace.replication.ReplicatedPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +26,7 @@ import java.util.stream.IntStream;
 final class Incident {
 
   private static final long SECOND = 1_000_000_000L;
-  private static final String TOPIC = "orders";
+  static final String TOPIC = "orders";
 
   final ClusterLife life;
   private final SimulatedCluster cluster;
@@ -144,6 +146,21 @@ final class Incident {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Flips a bit in the log of a stopped broker. */
+  void damageFirstRecord(int broker) {
+    String segment = TOPIC + "-0/" + SegmentFiles.name(0, SegmentFiles.LOG);
+    try {
+      for (var disk : life.machine(broker).node.disks()) {
+        if (disk.exists(segment)) {
+          disk.corrupt(segment, RecordBatch.HEADER_SIZE + 1);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    life.model.harmed(broker, topic -> true);
   }
 
   Machine.Copy snapshot(int broker) {
