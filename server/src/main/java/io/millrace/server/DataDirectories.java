@@ -97,6 +97,7 @@ final class DataDirectories {
     this.registeredAs = registeredAs;
     this.missing = missing;
     usable.forEach(directory -> replaced.addAll(directory.identity().replaced()));
+    usable.forEach(directory -> replaced.remove(directory.identity().directoryId()));
   }
 
   /**
@@ -151,7 +152,8 @@ final class DataDirectories {
   }
 
   /**
-   * Opens or creates the directories. Skips a directory that cannot be written if another one can.
+   * Opens or creates the directories. Skips a directory that cannot be written or is out of date,
+   * if another one can be used.
    *
    * @throws NodeStartException if none can be used, or one belongs to another node
    */
@@ -163,6 +165,23 @@ final class DataDirectories {
         usable.add(new Directory(path, prepare(path, nodeId, random)));
       } catch (IOException e) {
         problems.put(path.toString(), "cannot use data directory " + path + ": " + explain(e));
+      }
+    }
+    Set<Uuid> replaced = new TreeSet<>();
+    usable.forEach(directory -> replaced.addAll(directory.identity().replaced()));
+    for (Directory directory : List.copyOf(usable)) {
+      // Old compacted logs would bring back the keys that were deleted since.
+      if (replaced.contains(directory.identity().directoryId()) && hasData(directory.path())) {
+        String problem =
+            "data directory "
+                + directory.path()
+                + " is out of date: its replicas were rebuilt while it was missing. Move its files"
+                + " away or remove it from log.dirs, and start the node again";
+        if (Files.exists(MetadataSetup.quorumDirectory(directory.path()))) {
+          throw new NodeStartException(problem); // A voter must not return with an old vote.
+        }
+        usable.remove(directory);
+        problems.put(directory.path().toString(), problem);
       }
     }
     if (usable.isEmpty()) {
@@ -177,22 +196,7 @@ final class DataDirectories {
           missing,
           empty(usable));
     }
-    DataDirectories all = new DataDirectories(usable, problems, registeredAs(usable), missing);
-    all.refuseReplaced();
-    return all;
-  }
-
-  /** Old compacted logs would bring back the keys that were deleted since. */
-  private void refuseReplaced() {
-    for (Directory directory : usable) {
-      if (replaced.remove(directory.identity().directoryId()) && hasData(directory.path())) {
-        throw new NodeStartException(
-            "data directory "
-                + directory.path()
-                + " is out of date: its replicas were rebuilt while it was missing. Move its files away, or"
-                + " start without it.");
-      }
-    }
+    return new DataDirectories(usable, problems, registeredAs(usable), missing);
   }
 
   /** Partitions and the metadata are in subdirectories. Those of a file system do not count. */

@@ -159,7 +159,7 @@ class FailedDirectoryTest {
   }
 
   @Test
-  void diskThatReturnsAfterItWasReplaced_isRefusedIfItHasLogs() throws Exception {
+  void diskThatReturnsAfterItWasReplaced_staysOfflineWhileItHasLogs() throws Exception {
     Path first = directory.resolve("first");
     Path second = directory.resolve("second");
     Properties properties = TestNodes.single(first);
@@ -171,10 +171,27 @@ class FailedDirectoryTest {
     properties.setProperty("log.dirs", first + "," + disk);
     Path log = Files.createDirectory(disk.resolve("orders-0"));
 
-    assertThatThrownBy(() -> TestNodes.start(properties))
-        .hasMessageContaining(disk + " is out of date");
+    for (int start = 0; start < 2; start++) {
+      try (Node node = TestNodes.start(properties);
+          Admin admin = admin(node)) {
+        assertThat(errorOf(disk, admin)).isNotNull();
+      }
+    }
     Files.delete(log);
-    TestNodes.start(properties).close();
+    try (Node node = TestNodes.start(properties);
+        Admin admin = admin(node)) {
+      assertThat(errorOf(disk, admin)).isNull();
+    }
+  }
+
+  private static Throwable errorOf(Path disk, Admin admin) throws Exception {
+    return admin
+        .describeLogDirs(List.of(1))
+        .allDescriptions()
+        .get()
+        .get(1)
+        .get(disk.toString())
+        .error();
   }
 
   @Test
