@@ -3,9 +3,9 @@ package io.millrace.server.storage;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.Subject;
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
@@ -38,14 +38,15 @@ final class UnlistedUploads {
 
   void search() throws IOException {
     MetadataImage image = store.metadata().image();
-    boolean isRecovered = Feature.QUORUM_RECOVERY.level(image) > 0;
+    // The search costs a request for each tiered partition, so it ends with the recovery's hold.
+    boolean isRecovered = StorageHold.of(image) == StorageHold.RECOVERY;
     Map<Uuid, TopicImage> unchecked = new HashMap<>();
     for (TopicImage topic : image.topics().byName()) {
       if (isRecovered || wasNeverTiered(image, topic)) {
         unchecked.put(topic.id(), topic);
       }
     }
-    storedPartitions.keySet().retainAll(unchecked.keySet());
+    storedPartitions.keySet().removeIf(id -> image.topics().topic(id) == null);
     unchecked.keySet().removeAll(storedPartitions.keySet());
     Set<Uuid> stored =
         unchecked.size() > MAX_SINGLE_LOOKUPS

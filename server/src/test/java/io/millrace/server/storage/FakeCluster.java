@@ -4,9 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeletedTopicImage;
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
@@ -82,11 +80,6 @@ final class FakeCluster implements ClusterMetadata {
     topics = topics.withPurged(topics.purged().with(id, new Purge(1, List.of())));
   }
 
-  /** Marks the metadata as recovered. */
-  void recover() {
-    setConfig(new ConfigRecord(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1"));
-  }
-
   @Override
   public MetadataImage image() {
     return image;
@@ -96,19 +89,16 @@ final class FakeCluster implements ClusterMetadata {
   public <R extends ControllerResponse> R send(ControllerRequest<R> request) {
     ControlDecision<R> decision = request.decide(image, context);
     for (MetadataChange change : decision.changes()) {
-      setConfig((ConfigRecord) requireNonNull(change.record()));
+      ConfigRecord config = (ConfigRecord) requireNonNull(change.record());
+      image =
+          new MetadataImage(
+              image.revision() + 1,
+              1,
+              image.cluster(),
+              topics,
+              image.configs().with(config.resource(), config.config(), config.setTo()),
+              0);
     }
     return decision.response();
-  }
-
-  private void setConfig(ConfigRecord config) {
-    image =
-        new MetadataImage(
-            image.revision() + 1,
-            1,
-            image.cluster(),
-            topics,
-            image.configs().with(config.resource(), config.config(), config.setTo()),
-            0);
   }
 }

@@ -113,7 +113,7 @@ class UpkeepTest {
   @Test
   void partitionThatARecoveryHasMissed_isReported() throws IOException {
     cluster.createTopic(TOPIC, new RemoteLog(1, "a", 0, 1, 0, 1));
-    cluster.recover();
+    store.hold(StorageHold.RECOVERY);
     put(
         "topics/" + TOPIC + "/0/committed/a",
         "topics/" + TOPIC + "/2/committed/a",
