@@ -6,8 +6,10 @@ import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A copy of a directory of a disk, as of one moment. */
@@ -44,6 +46,14 @@ final class Backup {
   /** The files by path, to read or change. A directory has no bytes. */
   Map<String, byte @Nullable []> files() {
     return files;
+  }
+
+  /** Whether any file has a record with this short key. */
+  boolean hasKey(String key) {
+    String withLength = (char) (2 * key.length()) + key; // a zigzag varint of one byte
+    return files.values().stream()
+        .filter(Objects::nonNull)
+        .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(withLength));
   }
 
   /** Replaces the directory's content durably. Its node must not run. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ final class ClusterLife {
   private static final int ROUNDS = 3;
 
   final SimulatedCluster cluster;
-  final RecordModel model = new RecordModel(id -> machine(id).isServing());
+  final RecordModel model = new RecordModel(id -> machine(id).isServing(), this::keysOnDisks);
   final List<Machine> machines = new ArrayList<>();
 
   /** The first name of every topic that there has been. */
@@ -370,6 +371,11 @@ final class ClusterLife {
             state.isr(),
             state.eligible(),
             state.lost() ? " lost" : "");
+  }
+
+  private Predicate<String> keysOnDisks(Uuid topicId) {
+    List<Backup> logs = machines.stream().flatMap(one -> one.logsOf(topicId).stream()).toList();
+    return key -> logs.stream().anyMatch(log -> log.hasKey(key));
   }
 
   Machine machine(int id) {

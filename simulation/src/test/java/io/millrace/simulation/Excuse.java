@@ -19,12 +19,21 @@ enum Excuse {
   /** No copy: a fault has harmed the log that was set aside with the record. */
   SET_ASIDE_COPY_HARMED,
 
-  /** The operator has forced an election. Records that a running replica has are not excused. */
+  /**
+   * The operator has forced an election. Records that a running replica has are not excused, and
+   * those of an offline replica must turn up in a log that was set aside.
+   */
   UNCLEAN_ELECTION,
 
   /**
-   * The operator has recovered the quorum, and no intact copy took part. A record that any disk has
-   * must still turn up in a log that was set aside.
+   * The operator has purged a topic, because a remedy has reported a loss or a partition has no
+   * readable copy. Unless the topic is tiered, its readable partitions are checked first.
+   */
+  TOPIC_GIVEN_UP,
+
+  /**
+   * The operator has recovered the quorum, and no intact copy took part, or none that still names
+   * its topic. A record that any disk has must still turn up in a log that was set aside.
    */
   RECOVERY_WITHOUT_COPY,
 

@@ -28,7 +28,10 @@ class ExcusesTest {
     Incident.play(SEED, directory, scenarioOf(excuse));
 
     assertThatThrownBy(() -> Incident.play(SEED, directory, refusal.andThen(scenarioOf(excuse))))
-        .hasMessageFindingMatch("nothingElseIsGone|noOffsetHasTwoValues");
+        .hasMessageFindingMatch(
+            excuse == Excuse.TOPIC_GIVEN_UP
+                ? "clusterRecovers"
+                : "nothingElseIsGone|noOffsetHasTwoValues");
   }
 
   private static Consumer<Incident> scenarioOf(Excuse excuse) {
@@ -36,6 +39,7 @@ class ExcusesTest {
       case EVERY_COPY_HARMED, UNCLEAN_ELECTION -> ExcusesTest::onlyDiskIsReplaced;
       case INTACT_COPIES_DOWN -> ExcusesTest::shortenedLogStartsAlone;
       case SET_ASIDE_COPY_HARMED -> ExcusesTest::diskWithSetAsideLogIsReplaced;
+      case TOPIC_GIVEN_UP -> ExcusesTest::onlyCopyIsDamaged;
       case RECOVERY_WITHOUT_COPY -> ExcusesTest::newestLogMissesTheRecovery;
       case TWO_HISTORIES -> ExcusesTest::restoredNodesTakeWrites;
     };
@@ -45,6 +49,13 @@ class ExcusesTest {
     incident.create(1, 1);
     incident.write(3);
     incident.life.disasters.replaceDisk(incident.life.machine(1));
+  }
+
+  private static void onlyCopyIsDamaged(Incident incident) {
+    incident.create(1, 1);
+    incident.write(3);
+    incident.stop(1);
+    incident.damageFirstRecord(1);
   }
 
   private static void shortenedLogStartsAlone(Incident incident) {

@@ -80,10 +80,7 @@ final class Machine implements SimulatedNode.Startup {
 
     /** Whether a segment or the journal has a record with this short key. */
     boolean hasKey(String key) {
-      String withLength = (char) (2 * key.length()) + key; // a zigzag varint of one byte
-      return logs.files().values().stream()
-          .filter(Objects::nonNull)
-          .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(withLength));
+      return logs.hasKey(key);
     }
 
     /** Whether a log of the partition has its usual name. */
@@ -225,6 +222,24 @@ final class Machine implements SimulatedNode.Startup {
       }
     }
     return offset -> false;
+  }
+
+  /** The directories whose id file or note names a topic. */
+  List<Backup> logsOf(Uuid topicId) {
+    List<Backup> logs = new ArrayList<>();
+    for (SimulatedStorage disk : node.disks()) {
+      new Backup(disk, "")
+          .files()
+          .forEach(
+              (path, bytes) -> {
+                if ((path.endsWith("/partition.metadata") || path.endsWith("/set-aside"))
+                    && bytes != null
+                    && new String(bytes, StandardCharsets.UTF_8).contains(topicId.toString())) {
+                  logs.add(new Backup(disk, path.substring(0, path.lastIndexOf('/'))));
+                }
+              });
+    }
+    return logs;
   }
 
   Copy copy() {

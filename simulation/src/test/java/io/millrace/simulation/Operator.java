@@ -180,13 +180,20 @@ final class Operator {
           if (state.lost()) {
             model.checkMayBeLost(place);
           }
-          model.acceptLoss(place, bestCopy(topic, state));
+          model.acceptLoss(
+              place,
+              bestCopy(topic, state),
+              !state.replicas().stream().allMatch(id -> isOnline(id, place)));
           cluster.ask(
               new ElectLeaders(
                   true, List.of(new ElectLeaders.Partition(topic.name(), state.partition()))));
         }
       }
     }
+  }
+
+  private boolean isOnline(int broker, Place place) {
+    return life.image().cluster().serves(broker, place.topicId(), place.partition());
   }
 
   /** What a replica has whose log is both the newest and the longest; nothing if there is none. */
@@ -228,11 +235,27 @@ final class Operator {
                             || model.hasLostEveryCopy(new Place(topic.id(), state.partition())))
                         && read(topic, state) == null)) {
           cluster.reach("topic given up");
-
-          life.changes.giveUp(topic);
+          giveUp(topic);
         }
       }
     }
+  }
+
+  /** Purges a topic whose loss the operator accepts, after a check of its readable partitions. */
+  void giveUp(TopicImage topic) {
+    if (!model.mayGiveUp()) {
+      return;
+    }
+    // The records of a tiered topic may be waiting for a repair of its other partitions.
+    if (!StoreOperator.isTiered(life.image(), topic.name())) {
+      for (PartitionImage state : topic.partitions()) {
+        Map<Integer, Content> replicas = read(topic, state);
+        if (replicas != null) {
+          model.check(new Place(topic.id(), state.partition()), topic.name(), replicas);
+        }
+      }
+    }
+    life.changes.giveUp(topic);
   }
 
   /** Returns false if no file needs a repair by hand. */

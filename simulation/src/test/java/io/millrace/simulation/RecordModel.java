@@ -170,12 +170,15 @@ final class RecordModel {
   private Consumer<Uuid> onExcuse = topicId -> {};
   private final Set<Excuse> allowed = EnumSet.allOf(Excuse.class);
   private final IntPredicate isServing;
+  private final Function<Uuid, Predicate<String>> keysOnDisks;
 
   /**
    * @param isServing accepts the brokers that run now
+   * @param keysOnDisks finds the keys in the files of a topic's logs
    */
-  RecordModel(IntPredicate isServing) {
+  RecordModel(IntPredicate isServing, Function<Uuid, Predicate<String>> keysOnDisks) {
     this.isServing = isServing;
+    this.keysOnDisks = keysOnDisks;
   }
 
   /** Lets a test show that an excuse is needed. */
@@ -214,8 +217,13 @@ final class RecordModel {
           }
         });
     if (unreadSuperseded.contains(topicId)) {
-      displaced.clear(); // the model cannot tell which records a superseded log has
+      displaced.keySet().removeIf(keysOnDisks.apply(topicId));
     }
+  }
+
+  /** Returns whether the operator may purge a topic to end a loss. */
+  boolean mayGiveUp() {
+    return allowed.contains(Excuse.TOPIC_GIVEN_UP);
   }
 
   void askedToUndeleteSuperseded(Uuid topicId) {
@@ -235,8 +243,15 @@ final class RecordModel {
    * The operator allows the offsets of lost records to be used again.
    *
    * @param best what the running replica with the newest and longest log has; it must stay
+   * @param isAnyOffline whether a replica misses the election; its records must then be set aside
    */
-  void acceptLoss(Place place, Content best) {
+  void acceptLoss(Place place, Content best, boolean isAnyOffline) {
+    excuse(
+        Excuse.UNCLEAN_ELECTION,
+        place,
+        entry -> !best.items.containsValue(entry.item),
+        false,
+        isAnyOffline);
     best.items.forEach(
         (offset, item) -> {
           Entry entry = partition(place).entries.get(offset);
@@ -315,20 +330,20 @@ final class RecordModel {
 
   private void observeLeader(Place place, int leader, MetadataImage image) {
     Partition partition = partition(place);
-    if (leader != partition.leader
-        && partition.harmedSilently.contains(leader)
-        && partition.electable.stream()
-            .noneMatch(
-                id ->
-                    !partition.harmed.contains(id)
-                        && isServing.test(id)
-                        && image.cluster().serves(id, place.topicId(), place.partition()))) {
-      excuse(
-          Excuse.INTACT_COPIES_DOWN,
-          place,
-          entry -> entry.removedFrom.contains(leader),
-          true,
-          true);
+    if (leader != partition.leader && partition.harmedSilently.contains(leader)) {
+      List<Integer> running =
+          partition.electable.stream()
+              .filter(isServing::test)
+              .filter(id -> image.cluster().serves(id, place.topicId(), place.partition()))
+              .toList();
+      if (partition.harmed.containsAll(running)) {
+        excuse(
+            Excuse.INTACT_COPIES_DOWN,
+            place,
+            entry -> entry.removedFrom.contains(leader) && entry.removedFrom.containsAll(running),
+            true,
+            true);
+      }
     }
     partition.leader = leader;
   }
@@ -396,7 +411,7 @@ final class RecordModel {
       excuse(
           Excuse.EVERY_COPY_HARMED,
           place,
-          entry -> !Collections.disjoint(entry.removedFrom, partition.electable),
+          entry -> entry.removedFrom.containsAll(partition.electable),
           true,
           !kept.contains(place.topicId()));
     }

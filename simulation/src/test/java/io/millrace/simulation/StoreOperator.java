@@ -161,7 +161,7 @@ final class StoreOperator {
         && topic.partitions().stream()
             .anyMatch(state -> !life.model.isUnharmed(new Place(topic.id(), state.partition())))) {
       cluster.reach("the repair of the store reports a loss");
-      life.changes.giveUp(topic);
+      life.operator.giveUp(topic);
     }
   }
 
