@@ -7,11 +7,16 @@ changed_since() {
   ! git diff --quiet "$1" -- "${@:2}" || [ -n "$(git ls-files --others --exclude-standard -- "${@:2}")" ]
 }
 
+# Whether a text is the full id of a commit in this history. A name such as HEAD would move, and hide changes.
+is_earlier_commit() {
+  [[ $1 =~ ^[0-9a-f]{40}$ ]] && git merge-base --is-ancestor "$1" HEAD 2>/dev/null
+}
+
 # Sets "base" to the commit to compare with, and leaves it empty if everything must run.
 find_base() {
   base=$(cat .ci/last-full-run) || true
-  if ! git merge-base --is-ancestor "$base" HEAD 2>/dev/null; then
-    echo "== running all tests, because '$base' from .ci/last-full-run is not in the history of this commit"
+  if ! is_earlier_commit "$base"; then
+    echo "== running all tests, because '$base' from .ci/last-full-run is not the full id of a commit in this history"
     base=
   elif changed_since "$base" pom.xml .mvn .ci ':!.ci/last-full-*'; then
     echo "== running all tests, because the build or CI has changed since ${base:0:8}"
@@ -24,10 +29,21 @@ find_base() {
 lint_base() {
   local linted
   linted=$(cat .ci/last-full-lint) || true
-  if git merge-base --is-ancestor "$linted" HEAD 2>/dev/null && ! changed_since "$linted" .ci/Lint.java &&
+  if is_earlier_commit "$linted" && ! changed_since "$linted" .ci/Lint.java &&
     [ -z "$(git diff --name-only -G'ErrorProne|errorprone|google-java-format' "$linted" -- pom.xml)" ]; then
     echo "$linted"
   fi
+}
+
+# A path that matches no file, as after a rename, would leave its group out for good.
+check_groups() {
+  local path
+  while read -r path; do
+    if [ -z "$(git ls-files -- "$path")" ]; then
+      echo "'$path' in .ci/groups matches no file. Correct it or remove it." >&2
+      return 1
+    fi
+  done < <(awk '/^[a-z]/ { for (i = 2; i <= NF; i++) print $i }' .ci/groups)
 }
 
 # Prints the groups that are unchanged since a commit, except the one whose turn it is. The turn depends only on the

@@ -5,7 +5,8 @@ release_lib=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/release-$release
 
 build_release() {
   mkdir -p "$release_lib.build"
-  git archive "$release" | tar -x -C "$release_lib.build"
+  # Only the jars of the product are needed, so the tests are not compiled.
+  git archive "$release" | tar -x -C "$release_lib.build" --exclude='*/src/test/java'
   (cd "$release_lib.build" && mvn -q -T 2 -Dquickly -DskipTests -pl tools -am package)
   mv "$release_lib.build/tools/target/dist/lib" "$release_lib"
   rm -r "$release_lib.build"

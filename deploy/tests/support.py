@@ -35,6 +35,14 @@ def wait_for(what: str, condition: Callable[[], object], details: Callable[[], s
         time.sleep(0.3)
 
 
+def wait_for_data(what: str, condition: Callable[[], object]) -> None:
+    """Data that never arrives may be lost, so this failure gets no second attempt."""
+    try:
+        wait_for(what, condition)
+    except TimeoutError as error:
+        raise AssertionError(str(error)) from None
+
+
 def new_directory(files: dict[str, str] | None = None) -> Path:
     """A directory that the image's user owns."""
     directory = Path(tempfile.mkdtemp(dir=WORK))

@@ -9,7 +9,7 @@ from containers import image
 from control_plane import ControlPlane
 from kubelet import MISSING_TAG, ZONE_LABEL, Kubelet
 from load import Load
-from support import CLONE, new_certificate, new_directory, run, wait_for
+from support import CLONE, new_certificate, new_directory, run, wait_for, wait_for_data
 
 CHART = CLONE / "deploy/helm/millrace"
 DOMAIN = "millrace-nodes.default.svc.cluster.local"
@@ -137,7 +137,7 @@ class ClusterTest(unittest.TestCase):
         kcat = ["kcat", "-m", "60", "-Xsecurity.protocol=SASL_SSL", f"-Xssl.ca.location={tls}/ca.crt"]
         kcat += ["-Xsasl.mechanism=SCRAM-SHA-256", "-Xsasl.username=shop", "-Xsasl.password=secret"]
         run(*kcat, "-b", f"millrace-0.{DOMAIN}", "-P", "-t", "orders", stdin="replicated")
-        self.assertEqual(self.millrace("consume orders --from-beginning --max-messages 1"), "replicated\n")
+        self.assertEqual(self.millrace("consume orders --from-beginning --max-messages 1 --idle-timeout-ms 60000"), "replicated\n")
         port = self.api.call("GET", "services/millrace-1-external")["spec"]["ports"][0]
         seen_from_outside = run(*kcat, "-b", f"millrace-0.{DOMAIN}:{port['targetPort']}", "-L")
         self.assertIn(f"broker 1 at {self.kubelet.containers['millrace-1'].host.address}:{port['nodePort']}", seen_from_outside)
@@ -167,7 +167,7 @@ class ClusterTest(unittest.TestCase):
         # One of the two is not the leader, and forwards its request.
         for number, worker in enumerate(workers):
             worker.exec("millrace", "connectors", "create", f"copy-{number}", "--to-file=/tmp/copy", "--topic=orders")
-        wait_for("both copies", lambda: "".join(one.exec("cat", "/tmp/copy", code=None) for one in workers).count("replicated") >= 2)
+        wait_for_data("both copies", lambda: "".join(one.exec("cat", "/tmp/copy", code=None) for one in workers).count("replicated") >= 2)
 
     def repair_a_wrong_image_tag(self) -> None:
         helm(f"image.tag={MISSING_TAG},schemaRegistry.enabled=true")

@@ -46,10 +46,19 @@ public final class Await {
         what,
         limit,
         () -> {
-          if (!probe.call()) {
-            throw new AssertionError("data is missing or wrong");
+          try {
+            if (probe.call()) {
+              return true;
+            }
+          } catch (InterruptedException e) {
+            throw e;
+          } catch (Exception e) {
+            if (SecondAttempts.isTimeout(e)) {
+              throw e;
+            }
+            throw new AssertionError("data cannot be read: " + e, e);
           }
-          return true;
+          throw new AssertionError("data is missing or wrong");
         });
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Kafka Connect worker in {@code examples/connect-file}. */
 @Tag("thorough")
+@Tag("connect")
 class ConnectFileIT {
   @TempDir private Path directory;
   private ProcessCluster cluster;

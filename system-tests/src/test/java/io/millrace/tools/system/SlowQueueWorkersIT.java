@@ -108,7 +108,7 @@ class SlowQueueWorkersIT {
       slow.destroy();
 
       assertThat(slow.waitFor()).isZero();
-      Await.until("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
+      Await.arrival("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
     } finally {
       workers.forEach(Process::destroyForcibly);
     }
@@ -132,7 +132,7 @@ class SlowQueueWorkersIT {
     Process worker =
         startWorker("librdkafka_worker.py", "waiting", LOCK_SECONDS / 2, 1_000, output);
     try {
-      Await.until("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
+      Await.arrival("all jobs are done", PATIENCE, () -> lines(output, "accept").size() >= 3);
     } finally {
       worker.destroyForcibly();
     }
