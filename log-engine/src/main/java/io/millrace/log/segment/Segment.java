@@ -19,7 +19,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -807,10 +806,10 @@ public final class Segment {
     return new Rest(batches.position(), next, timestamp);
   }
 
-  private long modifiedMsIfPresent() throws IOException {
+  private long modifiedMsIfPresent() {
     try {
       return modifiedMs();
-    } catch (NoSuchFileException removedByHand) {
+    } catch (IOException removedByHand) {
       return Long.MAX_VALUE;
     }
   }
