@@ -478,6 +478,10 @@ final class RecordModel {
       partition.harmed.addAll(wiped);
       partition.isRecovering = true;
       partition.harmed.addAll(older);
+      for (Entry entry : partition.entries.values()) {
+        entry.removedFrom.addAll(wiped);
+        entry.removedFrom.addAll(older);
+      }
       partition.isInDoubt |= partition.wasEverInDoubt; // the backup may be older than the repair
       partition.harmed.forEach(partition::doubt);
       late.forEach(partition::doubt);
