@@ -162,7 +162,11 @@ final class Application {
     }
     bringBack(current, current.input, current.model().hasInput());
     if (pipeline != null) {
-      current.check();
+      if (isRunning) {
+        current.check();
+      } else { // The last check may have found an output that no receiver has had time for.
+        current.checkResults();
+      }
       isRunning = false;
       cluster.reach(pipelines == 1 ? SURVIVED : SUCCESSOR);
     }

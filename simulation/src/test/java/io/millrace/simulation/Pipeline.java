@@ -317,6 +317,11 @@ final class Pipeline implements Workload {
   public void check() {
     await(model::unfinished);
     endClients();
+    checkResults();
+  }
+
+  /** The part of {@link #check} that needs no running clients. */
+  void checkResults() {
     List<CommittedReader> readers = new ArrayList<>();
     for (int partition = 0; partition < PARTITIONS; partition++) {
       checkOffset(partition);
