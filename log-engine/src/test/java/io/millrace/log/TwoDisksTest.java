@@ -59,6 +59,17 @@ class TwoDisksTest {
     assertThat(logs.hasAllLogs()).isFalse();
   }
 
+  @Test
+  void logOnAMissingDisk_isNoLongerDamaged_onceItsReplicaIsGivenUp() {
+    LogManager logs = start(true, good);
+    assertThatThrownBy(() -> logs.getOrCreate(ID, fixture.config, false))
+        .hasMessageContaining("data directory is missing");
+
+    logs.setAside(ID);
+
+    assertThat(logs.damagedLogs()).isEmpty();
+  }
+
   private LogManager start(boolean anyMissing, SimulatedStorage... disks) {
     fixture.manager =
         DirectoryLogManager.open(

@@ -612,6 +612,7 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized void setAside(TopicPartitionId id) {
+    unopened.remove(id, LOST);
     SegmentedLog log = log(id);
     if (log != null) {
       holderOf(log).catalog().setAside(log, Reason.SUPERSEDED);
