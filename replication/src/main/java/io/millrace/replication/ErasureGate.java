@@ -105,6 +105,13 @@ public final class ErasureGate {
         : CompletableFuture.completedFuture(null);
   }
 
+  /** Lets a replica that cannot be elected empty its log, to copy the partition again. */
+  static void permitTruncationOfCopy(PartitionLog log, PartitionImage state) {
+    if (log.logStartOffset() < log.logEndOffset() && predatesUncleanElection(log, state)) {
+      throw new BrokenInvariantException(log.id() + " may have records that its leader lacks");
+    }
+  }
+
   /**
    * Erases the objects of a purged topic.
    *

@@ -340,6 +340,7 @@ final class ReplicaRole {
       next = leader = new LeaderPartition(log, tier, context, waiters, state, logEnd);
     } else if (state.hasLeader()) {
       if (mustCopyAgain(state, logEnd)) {
+        ErasureGate.permitTruncationOfCopy(log, state);
         log.truncateFullyAndStartAt(0);
         logEnd = 0;
       }
