@@ -219,7 +219,7 @@ public enum Check {
       Severity.PROBLEM,
       "topics with uploaded partitions that the metadata does not list",
       "Consumers of {topic} cannot read the records of these partitions.",
-      "Add the missing partitions. Then run 'millrace storage repair'.",
+      "Add the missing partitions, and run 'millrace storage repair'. New records follow the uploaded ones, so set back the groups that had read further.",
       "millrace topics alter {topic} --partitions COUNT"),
   STRAY_OBJECTS(
       Severity.WARNING,

@@ -20,8 +20,9 @@ enum Excuse {
   SET_ASIDE_COPY_HARMED,
 
   /**
-   * The operator has forced an election. Records that a running replica has are not excused, and
-   * those of an offline replica must turn up in a log that was set aside.
+   * The operator has forced an election, or added a partition that was lost. Records that a running
+   * replica has are not excused, and those of an offline replica must turn up in a log that was set
+   * aside.
    */
   UNCLEAN_ELECTION,
 

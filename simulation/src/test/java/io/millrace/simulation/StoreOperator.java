@@ -130,7 +130,10 @@ final class StoreOperator {
       new Metadata(machine.node.metadata()).send(new AlterConfigs(List.of(change), false));
     } else if (finding.is(Check.PARTITIONS_UNLISTED)) {
       cluster.reach("partitions from the store are added again");
-      int count = Objects.requireNonNull(life.image().topics().topic(topic)).partitions().size();
+      TopicImage known = Objects.requireNonNull(life.image().topics().topic(topic));
+      int count = known.partitions().size();
+      // The advice warns that offsets after the uploads are used again.
+      life.model.acceptLoss(new Place(known.id(), count), RecordModel.Content.NONE, false);
       var growth = new CreatePartitions.Growth(topic, count + 1, List.of());
       unrepaired.add(topic);
       new Metadata(machine.node.metadata()).send(new CreatePartitions(List.of(growth), false));
