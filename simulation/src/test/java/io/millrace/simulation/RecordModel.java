@@ -501,6 +501,14 @@ final class RecordModel {
     }
   }
 
+  /**
+   * An earlier recovery has set aside some logs of these partitions. A second recovery from older
+   * metadata cannot know that the remaining logs are complete. Excuses no record.
+   */
+  void lackLogsThatWereSetAside(Predicate<Place> places) {
+    partitions.forEach((place, partition) -> partition.isInDoubt |= places.test(place));
+  }
+
   /** The end of each partition, as far as it is known now. */
   Map<Place, Long> ends() {
     Map<Place, Long> ends = new HashMap<>();
