@@ -151,7 +151,10 @@ final class RecordModel {
   private final Set<String> askedToDelete = new HashSet<>();
   private final Set<String> aborted = new HashSet<>();
   private final Set<Uuid> askedToPurge = new HashSet<>();
-  private final Set<Uuid> unreadSuperseded = new HashSet<>();
+
+  /** The superseded logs that were undeleted but not read yet, with the keys that they had then. */
+  private final Map<Uuid, Predicate<String>> unreadSuperseded = new HashMap<>();
+
   private final Set<Uuid> purged = new TreeSet<>();
   private Set<Uuid> kept = Set.of();
   private MetadataImage previous = MetadataImage.EMPTY;
@@ -216,9 +219,7 @@ final class RecordModel {
             displaced.keySet().removeAll(partition.overwritten);
           }
         });
-    if (unreadSuperseded.contains(topicId)) {
-      displaced.keySet().removeIf(keysOnDisks.apply(topicId));
-    }
+    displaced.keySet().removeIf(unreadSuperseded.getOrDefault(topicId, key -> false));
   }
 
   /** Returns whether the operator may purge a topic to end a loss. */
@@ -227,7 +228,7 @@ final class RecordModel {
   }
 
   void askedToUndeleteSuperseded(Uuid topicId) {
-    unreadSuperseded.add(topicId);
+    unreadSuperseded.putIfAbsent(topicId, keysOnDisks.apply(topicId));
   }
 
   boolean mayBePurged(Uuid topicId) {
@@ -576,7 +577,7 @@ final class RecordModel {
     return partition.hasLostEveryCopy()
         || partition.mayLackRecords
         || partition.mayBeBeyondRepair()
-        || (unreadSuperseded.contains(place.topicId())
+        || (unreadSuperseded.containsKey(place.topicId())
             && everHarmed.containsAll(partition.electable))
         || (!partition.wasChecked
             && !Collections.disjoint(withHarmedLogsAside, partition.electable));
