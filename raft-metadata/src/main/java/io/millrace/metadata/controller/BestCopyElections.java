@@ -5,7 +5,9 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionChange;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.BestCopyRule;
@@ -86,6 +88,14 @@ final class BestCopyElections {
       hasNews |= ends.take(report, image);
     } else if (request instanceof ReportStorage report) {
       ends.forgetOffline(report);
+    }
+  }
+
+  /** A write whose answer was lost can hold an election back after the last look. */
+  void replayed(MetadataDelta delta) {
+    for (PartitionChange change : delta.partitions()) {
+      PartitionImage after = change.after();
+      hasNews |= after != null && !after.hasLeader();
     }
   }
 

@@ -743,6 +743,7 @@ public final class Controller implements AutoCloseable {
       uncleanElections.add(
           step.delta().partitions().stream().filter(PartitionChange::isUncleanElection).count());
       leaders.replayed(step.delta(), image);
+      elections.replayed(step.delta());
     }
     writer.onImage(image);
     if (active && MoveThrottle.endsManualMove(step.delta())) {

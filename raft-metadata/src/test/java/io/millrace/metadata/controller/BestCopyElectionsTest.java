@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers 1 and 2 have failed together, and never report their logs. */
 class BestCopyElectionsTest {
@@ -91,6 +93,26 @@ class BestCopyElectionsTest {
     cluster.time.runFor(SESSION);
 
     assertThat(state().loss().uncleanEpoch()).isEqualTo(state().leaderEpoch());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 200, 300, 400, 500, 600, 700, 800})
+  void heldElectionWhoseWriteGetsNoAnswer_stillEnds(int maxDelayMs) {
+    failTogether();
+    cluster.await(ReportRestore.of(1, new Uuid(7, 1), Map.of(), cluster.image()));
+    cluster.await(ReportRestore.of(2, new Uuid(7, 2), Map.of(), cluster.image()));
+    cluster.leader().featuresReported(1, 1, Feature.supported());
+    cluster.startBroker(1);
+    cluster.awaitActive(1);
+    cluster.time.runFor(SESSION);
+
+    cluster.quorum.changeWeather(new SimulatedQuorum.Weather(0, maxDelayMs * 1_000_000L, 1000, 0));
+    var unused = cluster.ask(new ElectLeaders(true, null));
+    cluster.time.runFor(SESSION / 2);
+    cluster.quorum.changeWeather(SimulatedQuorum.Weather.FAIR);
+    cluster.time.runFor(4 * SESSION);
+
+    assertThat(state().leader()).isEqualTo(1);
   }
 
   private void failTogether() {

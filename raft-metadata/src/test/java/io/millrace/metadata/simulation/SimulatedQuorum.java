@@ -50,7 +50,7 @@ public final class SimulatedQuorum {
 
   private final EventLoop network;
   private final SplittableRandom random;
-  private final Weather weather;
+  private Weather weather;
   private final @Nullable KvSnapshot start;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -74,6 +74,10 @@ public final class SimulatedQuorum {
     this.network = network;
     this.random = random.split();
     this.weather = weather;
+  }
+
+  public void changeWeather(Weather next) {
+    weather = next;
   }
 
   /**
