@@ -239,6 +239,12 @@ final class BrokerRun {
           if (!answer.setAside().isEmpty()) {
             cluster.reach("log set aside after a recovery");
           }
+          answer
+              .setAside()
+              .forEach(
+                  (topicId, partitions) ->
+                      partitions.forEach(
+                          index -> cluster.supersededByRecovery.add(new Place(topicId, index))));
           StartRules.setAside(logs, kept.keySet(), answer);
           compareMarks();
         });

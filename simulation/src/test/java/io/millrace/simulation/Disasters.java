@@ -254,9 +254,7 @@ final class Disasters {
             life.machines.stream()
                 .anyMatch(one -> !wiped.contains(one.node.id) && one.hasLog(place)));
     if (generationOf(backup) < generationOf(life.store())) {
-      List<Machine.Copy> copies = life.machines.stream().map(Machine::copy).toList();
-      model.lackLogsThatWereSetAside(
-          place -> copies.stream().anyMatch(copy -> copy.hasStrayLog(place)));
+      model.lackLogsThatWereSetAside(cluster.supersededByRecovery::contains);
     }
     Map<String, Uuid> owners =
         certainOwners(imageOf(backup), adopt, late.isEmpty() && wiped.isEmpty());

@@ -49,11 +49,6 @@ final class Machine implements SimulatedNode.Startup {
       return disks.stream().anyMatch(disk -> disk.hasLog(place));
     }
 
-    boolean hasStrayLog(Place place) {
-      String name = "stray." + place.topicId() + "." + place.partition() + "-stray";
-      return disks.stream().anyMatch(disk -> disk.logs.files().containsKey(name));
-    }
-
     /** This copy, with one disk from another copy. */
     Copy withDiskOf(Copy other, int disk) {
       List<DiskCopy> mixed = new ArrayList<>(disks);

@@ -21,6 +21,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.replication.ReplicatedPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ final class SimulatedCluster implements AutoCloseable {
 
   /** How long a replica may take to catch up once faults and writes have stopped. */
   private static final long CATCH_UP = 8 * SECOND;
+
+  /** The partitions of which any recovery has set a log aside. */
+  final Set<Invariants.Place> supersededByRecovery = new HashSet<>();
 
   private final long seed;
   private final SplittableRandom random;

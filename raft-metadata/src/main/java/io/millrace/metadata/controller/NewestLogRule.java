@@ -114,7 +114,7 @@ record NewestLogRule(
     Map<Integer, LogEnd> ends = LogEnd.withInferredEpochs(ends(topicId, old.partition()));
     LogEnd newest = ends.values().stream().max(LogEnd::compareTo).orElse(LogEnd.EMPTY);
     List<Integer> best =
-        alike(those(ends.keySet(), id -> newest.equals(ends.get(id))), topicId, old.partition());
+        alike(those(ends.keySet(), id -> newest.equals(ends.get(id))), topicId, old);
     List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));
     List<Integer> unknown = those(without, id -> mayHaveMore(id, topicId, old.partition()));
     List<Integer> empty = those(without, id -> !unknown.contains(id));
@@ -141,12 +141,17 @@ record NewestLogRule(
     return new Choice(next(old, replicas, bestLeft, empty, true), end);
   }
 
-  /** Of brokers whose logs have one end, the first and those that have the same records. */
-  private List<Integer> alike(List<Integer> brokers, Uuid topicId, int partition) {
+  /**
+   * Logs with the same end may still differ after a divergence. This chooses one broker, preferably
+   * one that could be elected, and adds the brokers that are known to have the same records.
+   */
+  private List<Integer> alike(List<Integer> brokers, Uuid topicId, PartitionImage old) {
     if (!diverged || brokers.isEmpty()) {
       return brokers;
     }
-    int first = brokers.get(0);
+    int partition = old.partition();
+    int first =
+        brokers.stream().filter(id -> wasElectable(old, id)).findFirst().orElse(brokers.get(0));
     LogSample chosen = requireNonNull(reports.get(first)).sampleOf(topicId, partition);
     return those(
         brokers,

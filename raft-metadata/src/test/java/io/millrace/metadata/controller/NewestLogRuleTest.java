@@ -94,6 +94,16 @@ class NewestLogRuleTest {
         .isEqualTo(move);
   }
 
+  @Test
+  void equalEndsAfterADivergence_favourAReplicaThatWasInSync() {
+    var old = new PartitionImage(0, List.of(1, 2, 3), List.of(2), -1, 5, 5);
+    report(1, new LogEnd(5, 10));
+    report(2, new LogEnd(5, 10));
+    var diverged = new NewestLogRule(rule().cluster(), reports, 1_000, true);
+
+    assertThat(diverged.choose(TOPIC.id(), List.of(old)).get(0).state().isr()).containsExactly(2);
+  }
+
   private void report(int broker, LogEnd... partitions) {
     Map<Integer, LogEnd> ends = new HashMap<>();
     List.of(partitions).forEach(end -> ends.put(ends.size(), end));
