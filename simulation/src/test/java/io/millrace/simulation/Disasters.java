@@ -307,7 +307,15 @@ final class Disasters {
             .allMatch(log -> log.topic().equals(topic.name()) == log.topicId().equals(topic.id()))
         && life.machines.stream()
             .allMatch(machine -> machine.run().stage() == BrokerRun.Stage.SERVING)
-        && open.stream().anyMatch(log -> log.topicId().equals(topic.id()));
+        && open.stream().anyMatch(log -> log.topicId().equals(topic.id()))
+        && !hasMissedUndelete(topic, open);
+  }
+
+  /** A replica that has missed an undelete makes the others look as if they missed the deletion. */
+  private boolean hasMissedUndelete(TopicImage topic, List<TopicPartitionId> open) {
+    return life.changes.mayHaveDeleted(topic.id())
+        && open.stream().filter(log -> log.topicId().equals(topic.id())).count()
+            < topic.partitions().stream().mapToInt(state -> state.replicas().size()).sum();
   }
 
   /**

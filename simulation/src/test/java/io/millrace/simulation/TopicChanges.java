@@ -88,6 +88,10 @@ final class TopicChanges {
         && Collections.frequency(life.names.values(), name) == 1;
   }
 
+  boolean mayHaveDeleted(Uuid topicId) {
+    return touched.contains(topicId);
+  }
+
   void create() {
     create(random.nextBoolean() ? "topic" + ++names : "reused" + random.nextInt(2));
   }
