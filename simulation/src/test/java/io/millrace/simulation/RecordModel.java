@@ -148,6 +148,9 @@ final class RecordModel {
   /** Records that have lost their offsets. They must turn up when all logs are undeleted. */
   private final Map<String, Place> displaced = new TreeMap<>();
 
+  /** Where each key was last read. A set-aside log can be read before its former partition. */
+  private final Map<String, Place> lastRead = new HashMap<>();
+
   private final Set<String> askedToDelete = new HashSet<>();
   private final Set<String> aborted = new HashSet<>();
   private final Set<Uuid> askedToPurge = new HashSet<>();
@@ -638,6 +641,9 @@ final class RecordModel {
           entry.mayBeDisplaced = false;
           entry.removedFrom.clear();
           hasFoundDisplaced |= displaced.remove(item.key) != null;
+          if (!item.isTombstone) {
+            lastRead.put(item.key, place);
+          }
         });
     Partition partition = partition(place);
     partition.harmed.clear();
@@ -719,7 +725,7 @@ final class RecordModel {
   }
 
   private void displace(Place place, Entry entry) {
-    if (isOwed(entry)) {
+    if (isOwed(entry) && lastRead.getOrDefault(entry.item.key, place).equals(place)) {
       displaced.put(entry.item.key, place);
     }
   }
