@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DiskReserveTest {
 
@@ -43,6 +45,24 @@ final class DiskReserveTest {
     }
 
     assertThat(fixture.log.durableEndOffset()).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erasedLog_endsAShortageWithinSeconds(boolean wasSetAside) {
+    fill();
+    DiskSpace space = fixture.log.space();
+
+    if (wasSetAside) {
+      fixture.log.takeOutOfService("deleted");
+      fixture.manager.keep(LogFixture.ID);
+      fixture.manager.eraseTopics(topic -> true);
+    } else {
+      fixture.manager.delete(LogFixture.ID);
+    }
+    pass(5);
+
+    assertThat(space.isShort()).isFalse();
   }
 
   @Test

@@ -426,6 +426,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   private void hurryRemovals() {
     awaitingRemoval.forEach(segment -> removeAfter(segment, MAX_CLOSE_DELAY_MS));
+    disk.hurry(MAX_CLOSE_DELAY_MS);
   }
 
   private void removeAfter(Segment segment, long delayMs) {

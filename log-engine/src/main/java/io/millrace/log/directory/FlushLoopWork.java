@@ -6,6 +6,10 @@ import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,8 @@ final class FlushLoopWork {
 
   /** What is left to do; only the flush loop uses it. */
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+
+  private final Set<DiskWork> delayed = Collections.synchronizedSet(new LinkedHashSet<>());
 
   FlushLoopWork(EventLoop appendLoop, EventLoop flushLoop, LogHost host) {
     this.appendLoop = appendLoop;
@@ -70,8 +76,25 @@ final class FlushLoopWork {
     }
   }
 
+  /** Runs work that removes or closes files, once their readers have had their time. */
   void runLater(DiskWork work, long delayMs) {
-    appendLoop.schedule(() -> run(work), TimeUnit.MILLISECONDS.toNanos(delayMs));
+    delayed.add(work);
+    runOnce(work, delayMs);
+  }
+
+  /** Shortens the delays of {@link #runLater}, because the disk needs the space of those files. */
+  void hurry(long delayMs) {
+    List.copyOf(delayed).forEach(work -> runOnce(work, delayMs));
+  }
+
+  private void runOnce(DiskWork work, long delayMs) {
+    appendLoop.schedule(
+        () -> {
+          if (delayed.remove(work)) {
+            run(work);
+          }
+        },
+        TimeUnit.MILLISECONDS.toNanos(delayMs));
   }
 
   /** Takes the directory out of service, from a thread other than the append loop. */
