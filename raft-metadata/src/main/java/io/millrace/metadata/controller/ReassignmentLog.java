@@ -35,7 +35,9 @@ final class ReassignmentLog {
             now == null ? after.replicas() : now.target(),
             after.isr(),
             after.leader(),
-            reason(now == null ? old : now));
+            old == null && now == null
+                ? "not stored, because nothing is copied"
+                : reason(now == null ? old : now));
       }
     }
   }

@@ -202,7 +202,8 @@ final class DiskStep {
             : new Stall(
                 Cause.NO_ROOM,
                 from.id(),
-                fullness(from) + ", and no broker that could take its replicas has room"));
+                fullness(from)
+                    + ", and every other broker lacks room, has these partitions already, or is in the wrong rack"));
   }
 
   private String fullness(Load load) {

@@ -119,5 +119,7 @@ final class ReassignCancelCommand implements Callable<Integer> {
         "To see which partitions now stay where they are: millrace reassign unpin --dry-run");
     console.say(
         "'millrace broker cordon' stops filling a new broker; 'broker uncordon' stops a drain.");
+    console.say(
+        "To stop balancing: millrace configs alter --broker-defaults auto.rebalance.enable=false");
   }
 }
