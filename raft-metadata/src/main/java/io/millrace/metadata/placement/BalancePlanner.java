@@ -464,21 +464,33 @@ public final class BalancePlanner {
     return best;
   }
 
-  /** Restores the spread of the partitions that the controller has placed, in one pass. */
-  void repairRacks() {
+  /**
+   * Restores the spread of the partitions that the controller has placed, in one pass.
+   *
+   * @return the partitions that could move, but are still in too few racks
+   */
+  List<Planned> repairRacks() {
+    BiPredicate<Planned, Integer> mayLeave =
+        (one, from) -> one.before.state().placement() == Placement.RACK_AWARE && one.canLeave(from);
     spreadOverRacks(
-        (one, from) ->
-            one.before.state().placement() == Placement.RACK_AWARE && one.canLeave(from.id()),
-        load -> load.host.takesReplicas());
+        (one, from) -> mayLeave.test(one, from.id()), load -> load.host.takesReplicas());
+    long racks = openRacks();
+    return partitions.stream()
+        .filter(one -> one.brokers.stream().allMatch(id -> mayLeave.test(one, id)))
+        .filter(one -> !isSpread(one.brokers, racks))
+        .toList();
+  }
+
+  private long openRacks() {
+    return loads.values().stream()
+        .filter(load -> load.host.takesReplicas())
+        .map(load -> load.rack)
+        .distinct()
+        .count();
   }
 
   private void spreadOverRacks(BiPredicate<Planned, Load> mayLeave, Predicate<Load> receives) {
-    long racks =
-        loads.values().stream()
-            .filter(load -> load.host.takesReplicas())
-            .map(load -> load.rack)
-            .distinct()
-            .count();
+    long racks = openRacks();
     if (racks < 2) {
       return;
     }

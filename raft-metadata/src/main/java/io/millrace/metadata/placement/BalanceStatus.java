@@ -30,7 +30,7 @@ public record BalanceStatus(
   public record BrokerLoad(int broker, @Nullable DiskUse disk, @Nullable Long bytesPerSecond) {}
 
   /**
-   * A broker that is too full or too busy, and that no move helps.
+   * A broker that is too full, too busy or in a crowded rack, and that no move helps.
    *
    * @param topic the topic that the reason names; empty if it names none
    * @param reason a sentence without a capital or a full stop
@@ -53,7 +53,9 @@ public record BalanceStatus(
     /** An operator has placed the replicas that would have to leave the full broker. */
     PINNED_REPLICAS,
     /** An operator has placed the partitions whose leaders would have to change. */
-    PINNED_LEADERS
+    PINNED_LEADERS,
+    /** A partition is in too few racks, and no broker in another rack has room for a replica. */
+    NO_ROOM_IN_RACK
   }
 
   /** A partition that has got another preferred leader. */

@@ -261,9 +261,7 @@ public final class LoadSurvey {
     if (goals.contains(Goal.DISKS)) {
       diskStep.run(relieved);
     }
-    if (goals.contains(Goal.RACKS)) {
-      planner.repairRacks();
-    }
+    List<Planned> crowded = goals.contains(Goal.RACKS) ? planner.repairRacks() : List.of();
     List<Stall> stalls = new ArrayList<>(diskStep.stalls());
     new TreeMap<>(use)
         .forEach(
@@ -273,6 +271,14 @@ public final class LoadSurvey {
                 stalls.add(blocked);
               }
             });
+    if (!crowded.isEmpty()) {
+      stalls.add(
+          new Stall(
+              Cause.NO_ROOM_IN_RACK,
+              crowded.get(0).brokers.get(0),
+              (crowded.size() == 1 ? "1 partition is" : crowded.size() + " partitions are")
+                  + " in too few racks, and no broker in another rack can take a replica"));
+    }
     if (goals.contains(Goal.TRAFFIC)) {
       stalls.addAll(new TrafficStep(planner, minGain).run());
     }

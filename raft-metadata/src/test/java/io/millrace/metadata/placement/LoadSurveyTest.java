@@ -187,7 +187,7 @@ class LoadSurveyTest {
     var cluster = inOneRack().add(17, 5 * GB, 0, List.of(2, 0));
     cluster.capacities.put(0, 200 * GB);
 
-    assertStalls(cluster, Cause.NO_ROOM);
+    assertStalls(cluster, Cause.NO_ROOM, Cause.NO_ROOM_IN_RACK);
   }
 
   @Test

@@ -52,6 +52,12 @@ public record VoterFindings(int nodeId, MetadataNode metadata) implements NodeFi
       case HOT_PARTITION, NO_OTHER_LEADER -> Check.TRAFFIC_BALANCE.found(subject, cause);
       case PINNED_REPLICAS -> withAdviceOnPins(Check.DISK_BALANCE.found(subject, cause));
       case PINNED_LEADERS -> withAdviceOnPins(Check.TRAFFIC_BALANCE.found(subject, cause));
+      case NO_ROOM_IN_RACK ->
+          Check.ONE_RACK
+              .found(subject, cause)
+              .withAdvice(
+                  "Add space or brokers to the other racks. The partitions then move by themselves.",
+                  "millrace reassign status --why");
     };
   }
 

@@ -18,6 +18,7 @@ class VoterFindingsTest {
     "HOT_PARTITION, traffic-balance, HEALTHY",
     "NO_OTHER_LEADER, traffic-balance, HEALTHY",
     "PINNED_REPLICAS, disk-balance, DEGRADED",
+    "NO_ROOM_IN_RACK, one-rack, HEALTHY",
     "PINNED_LEADERS, traffic-balance, HEALTHY"
   })
   void brokerThatNoMoveHelps_isReported_butStopsNoMaintenance(

@@ -1,5 +1,7 @@
 package io.millrace.tools.reassign;
 
+import static io.millrace.metadata.image.MetadataImage.AUTO_REBALANCE;
+
 import io.millrace.client.Admin;
 import io.millrace.client.ClusterBalance;
 import io.millrace.client.MillraceException;
@@ -79,6 +81,10 @@ final class ReassignStatusCommand implements Callable<Integer> {
         print(admin, moving, view(admin, moving));
       }
       balance(admin).ifPresent(report -> report.print(console.out(), System.currentTimeMillis()));
+      if (why && "false".equalsIgnoreCase(Throttle.brokerDefault(AUTO_REBALANCE, cluster, admin))) {
+        console.say("");
+        console.say("Balancing is off, because " + AUTO_REBALANCE + " is false.");
+      }
       return ExitCode.OK;
     }
   }

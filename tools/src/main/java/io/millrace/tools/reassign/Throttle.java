@@ -87,11 +87,17 @@ final class Throttle {
 
   /** Bytes per second of each broker; null if there is no limit, or the user may not see it. */
   static @Nullable Long get(ClusterOptions cluster, Admin admin) {
+    String rate = brokerDefault(RATE, cluster, admin);
+    return rate == null ? null : Long.valueOf(rate);
+  }
+
+  /** Null if the cluster has no such default, or the user may not read it. */
+  static @Nullable String brokerDefault(String name, ClusterOptions cluster, Admin admin) {
     for (CompletableFuture<List<ConfigEntry>> answer :
         admin.describeConfigs(List.of(ALL_BROKERS)).values()) {
       for (ConfigEntry entry : cluster.await(answer.exceptionally(Throttle::noneIfForbidden))) {
-        if (entry.name().equals(RATE) && entry.value() != null) {
-          return Long.valueOf(entry.value());
+        if (entry.name().equals(name)) {
+          return entry.value();
         }
       }
     }
