@@ -219,8 +219,8 @@ public enum Check {
       Severity.PROBLEM,
       "topics with uploaded partitions that the metadata does not list",
       "Consumers of {topic} cannot read the records of these partitions.",
-      "Add the missing partitions, and run 'millrace storage repair'. New records follow the uploaded ones, so set back the groups that had read further.",
-      "millrace topics alter {topic} --partitions COUNT"),
+      "Add the missing partitions with 'millrace topics alter', and run 'millrace storage repair'. New records follow the uploaded ones, so set back the groups that had read further.",
+      "millrace topics describe {topic}"),
   STRAY_OBJECTS(
       Severity.WARNING,
       "unknown topics in the object store",
