@@ -116,8 +116,8 @@ final class DuplicateLogs {
   private static boolean isAhead(Copy copy, Copy other) {
     EpochEnd end = copy.end();
     EpochEnd otherEnd = other.end();
-    return end.epoch() >= 0 && otherEnd.epoch() >= 0 && end.epoch() != otherEnd.epoch()
-        ? end.epoch() > otherEnd.epoch()
-        : end.endOffset() > otherEnd.endOffset();
+    boolean epochsDecide =
+        end.epoch() >= 0 && otherEnd.epoch() >= 0 && end.epoch() != otherEnd.epoch();
+    return epochsDecide ? end.epoch() > otherEnd.epoch() : end.endOffset() > otherEnd.endOffset();
   }
 }
