@@ -174,24 +174,20 @@ class FailedDirectoryTest {
     for (int start = 0; start < 2; start++) {
       try (Node node = TestNodes.start(properties);
           Admin admin = admin(node)) {
-        assertThat(errorOf(disk, admin)).isNotNull();
+        assertThat(isOffline(disk, admin)).isTrue();
       }
     }
     Files.delete(log);
     try (Node node = TestNodes.start(properties);
         Admin admin = admin(node)) {
-      assertThat(errorOf(disk, admin)).isNull();
+      assertThat(isOffline(disk, admin)).isFalse();
     }
   }
 
-  private static Throwable errorOf(Path disk, Admin admin) throws Exception {
-    return admin
-        .describeLogDirs(List.of(1))
-        .allDescriptions()
-        .get()
-        .get(1)
-        .get(disk.toString())
-        .error();
+  private static boolean isOffline(Path disk, Admin admin) throws Exception {
+    var directories = admin.describeLogDirs(List.of(1)).allDescriptions().get().get(1);
+    return Objects.requireNonNull(Objects.requireNonNull(directories).get(disk.toString())).error()
+        != null;
   }
 
   @Test
