@@ -602,7 +602,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
       return false;
     }
-    long compactedEnd = Math.min(log.compactedEnd(), log.highWatermark());
+    long compactedEnd = log.compactedEnd();
     if (to < log.highWatermark()) {
       LOG.warn(
           "truncating below the high watermark partition={} to={} highWatermark={} leader={} leaderEpoch={};"

@@ -10,6 +10,7 @@ import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.Batches;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.protocol.ErrorCode;
@@ -368,7 +369,42 @@ class FollowerPartitionTest {
 
     assertThat(node.log.logEndOffset()).isEqualTo(to);
     assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
+    assertThat(node.log.compactedEnd()).isEqualTo(to);
     assertThat(last().fetchOffset()).as("reported position").isEqualTo(isRebuilt ? 4 : to);
+  }
+
+  /** After a crash, the stored high watermark can be older than the last cleaning. */
+  @Test
+  void compactedLog_isRebuilt_evenIfItsHighWatermarkIsBelowTheTruncation() {
+    FetchTarget target = follow(2, 3, 0);
+    for (int offset = 0; offset < 3; offset++) {
+      target.take(data(batch(offset, 3, "a"), 1), listener);
+      node.runAll();
+    }
+    node.append.execute(() -> node.log.followRemovedTombstones(3));
+    node.runAll();
+
+    takeAfterSettingAside(
+        follow(3, 4, 1, 3),
+        new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 2), false));
+    node.runAll();
+
+    assertThat(node.log.highWatermark()).isEqualTo(1);
+    assertThat(node.log.damage()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "3, true", "4, false"})
+  void targetOfAMove_mayDropItsRecords_unlessTheyPredateAnUncleanElection(
+      int uncleanEpoch, boolean mayDrop) {
+    follow(2, 3, 0).take(data(batch(0, 3, "a"), 1), listener);
+    node.runAll();
+    var move = new Reassignment(List.of(2), List.of(2, 1));
+    var state =
+        new PartitionImage(0, List.of(2, 1), List.of(2), 2, 4, 1, move, List.of(), List.of())
+            .withLoss(Loss.since(uncleanEpoch));
+
+    assertThat(FollowerPartition.isBeingFilled(node.log, state, 1)).isEqualTo(mayDrop);
   }
 
   private void copyValue(FetchTarget target, long offset, char key) {

@@ -100,9 +100,11 @@ final class RemovedTombstones {
     cleanedTo.accumulateAndGet(cleanedEnd, Math::max);
   }
 
-  /** Forgets the removals beyond the log end, where other records will be written. */
+  /** Forgets the removals and cleanings beyond the log end, where other records will be written. */
   boolean limitTo(long logEnd) {
-    return end.getAndAccumulate(logEnd, Math::min) > logEnd;
+    long formerEnd = end.getAndAccumulate(logEnd, Math::min);
+    long formerCleanedTo = cleanedTo.getAndAccumulate(logEnd, Math::min);
+    return Math.max(formerEnd, formerCleanedTo) > logEnd;
   }
 
   boolean isStored() {

@@ -344,6 +344,7 @@ public final class SegmentedLog implements PartitionLog {
         () -> {
           writeStaged();
           trimmer.truncateFullyAndStartAt(offset);
+          limitRemovedTombstones();
           host.flushSoon(this);
         });
   }
