@@ -75,16 +75,17 @@ public final class ErasureGate {
   }
 
   /**
-   * Whether the log of a replica that leaves must be set aside instead of erased.
+   * Whether the log of a replica that has moved away must be set aside instead of erased.
    *
    * @param log null if the log is closed
-   * @param state the last state that has the replica, because a completed move forgets the election
+   * @param followedEpoch the last unclean election after which the replica is known to have been in
+   *     sync; 0 if there is none
    */
-  static boolean mayHaveGivenUpRecords(@Nullable PartitionLog log, PartitionImage state) {
-    if (log == null) {
-      return state.lost() || state.loss().uncleanEpoch() > 0;
-    }
-    return log.logEndOffset() > 0 && (state.lost() || predatesUncleanElection(log, state));
+  static boolean mayHaveGivenUpRecords(
+      @Nullable PartitionLog log, PartitionImage state, int followedEpoch) {
+    int uncleanEpoch = state.loss().lastUncleanEpoch();
+    return uncleanEpoch > followedEpoch
+        && (log == null || (log.logEndOffset() > 0 && log.latestEpoch() < uncleanEpoch));
   }
 
   /**

@@ -563,8 +563,11 @@ public final class PartitionRegistry implements ImageListener {
     } else if (!(now instanceof Moved)) {
       states.remove(id); // requests must not find a stopped replica
       PartitionImage before = change.before();
-      boolean keepsLog = before != null && ErasureGate.mayHaveGivenUpRecords(logs.log(id), before);
-      states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context), keepsLog));
+      int followed =
+          before != null && before.isElectable(context.nodeId())
+              ? before.loss().lastUncleanEpoch()
+              : 0;
+      states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context), followed));
     }
   }
 

@@ -103,10 +103,10 @@ sealed interface ReplicaState {
    *
    * @param stopped completes when no role uses the log any more
    * @param led measures how long another broker has led the partition
-   * @param keepsLog whether the log is set aside instead, because of an unclean election
+   * @param followedEpoch see {@link ErasureGate#mayHaveGivenUpRecords}
    */
   record Moved(
-      TopicPartitionId id, CompletableFuture<Void> stopped, EpochTimer led, boolean keepsLog)
+      TopicPartitionId id, CompletableFuture<Void> stopped, EpochTimer led, int followedEpoch)
       implements ReplicaState {}
 
   /**

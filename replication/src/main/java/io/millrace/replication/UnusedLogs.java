@@ -130,16 +130,19 @@ final class UnusedLogs {
   boolean eraseIfDue(Moved moved) {
     ErasureGate gate = new ErasureGate(applied.get());
     PartitionImage state = stateOf(moved.id());
-    boolean isDue =
-        state != null
-            && gate.hasMoved(moved.id(), context.nodeId())
-            && moved.led().isLedForLong(state)
-            && moved.stopped().isDone();
-    if (!isDue || (moved.keepsLog() && !trySetAside(moved.id()))) {
+    if (state == null
+        || !gate.hasMoved(moved.id(), context.nodeId())
+        || !moved.led().isLedForLong(state)
+        || !moved.stopped().isDone()) {
+      return false;
+    }
+    boolean keepsLog =
+        ErasureGate.mayHaveGivenUpRecords(logs.log(moved.id()), state, moved.followedEpoch());
+    if (keepsLog && !trySetAside(moved.id())) {
       return false;
     }
     states.remove(moved.id());
-    if (!moved.keepsLog()) {
+    if (!keepsLog) {
       gate.eraseMovedLog(logs, moved.id(), context.nodeId());
     }
     return true;
@@ -177,11 +180,8 @@ final class UnusedLogs {
     ReplicaState now = states.get(id);
     if (!(now instanceof Moved || now instanceof Closing)) {
       LOG.info("found a log from before a move to other brokers, partition={}", id);
-      PartitionImage state = stateOf(id);
-      boolean keepsLog = state != null && ErasureGate.mayHaveGivenUpRecords(logs.log(id), state);
       states.set(
-          new Moved(
-              id, CompletableFuture.completedFuture(null), new EpochTimer(context), keepsLog));
+          new Moved(id, CompletableFuture.completedFuture(null), new EpochTimer(context), 0));
     }
   }
 

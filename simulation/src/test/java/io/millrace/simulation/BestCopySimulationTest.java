@@ -196,8 +196,10 @@ class BestCopySimulationTest {
         });
   }
 
-  @Test
-  void copyThatIsMovedAwayAfterAnUncleanElection_isSetAside() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void copyThatIsMovedAwayAfterAnUncleanElection_isSetAside(boolean runsDuringTheMove)
+      throws IOException {
     play(
         incident -> {
           incident.create(1, 2, 1);
@@ -209,12 +211,17 @@ class BestCopySimulationTest {
           incident.start(1);
           incident.pass(3);
           incident.electUncleanly();
-          incident.life.cluster.network().cut(2, 1);
-          incident.start(2);
+          if (runsDuringTheMove) {
+            incident.life.cluster.network().cut(2, 1);
+            incident.start(2);
+          }
           var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(1));
           incident.ask(
               new AlterPartitionReassignments(List.of(move), true),
               () -> incident.state().replicas().equals(List.of(1)));
+          if (!runsDuringTheMove) {
+            incident.start(2);
+          }
           incident.life.model.historiesAreMerged();
           incident.life.repair();
           incident.pass(3);

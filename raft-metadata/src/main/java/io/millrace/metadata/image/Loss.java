@@ -13,22 +13,32 @@ import org.jspecify.annotations.Nullable;
  *     the topic's config says so
  * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
  *     have been in sync again
+ * @param lastUncleanEpoch like {@code uncleanEpoch}, but never forgotten, because a former replica
+ *     can return at any time
  */
 @Internal
-public record Loss(@Nullable Uuid missingDirectory, boolean accepted, int uncleanEpoch) {
+public record Loss(
+    @Nullable Uuid missingDirectory, boolean accepted, int uncleanEpoch, int lastUncleanEpoch) {
 
-  public static final Loss NONE = new Loss(null, false, 0);
+  public static final Loss NONE = new Loss(null, false, 0, 0);
 
-  /** For a partition that is not lost. */
+  /** For a partition whose leader was just elected uncleanly. */
   public static Loss since(int uncleanEpoch) {
-    return uncleanEpoch == 0 ? NONE : new Loss(null, false, uncleanEpoch);
+    return new Loss(null, false, uncleanEpoch, uncleanEpoch);
+  }
+
+  /** Keeps only the knowledge about unclean elections. */
+  Loss electionsOnly(boolean allAreInSync) {
+    return lastUncleanEpoch == 0
+        ? NONE
+        : new Loss(null, false, allAreInSync ? 0 : uncleanEpoch, lastUncleanEpoch);
   }
 
   public Loss accept() {
-    return new Loss(missingDirectory, true, uncleanEpoch);
+    return new Loss(missingDirectory, true, uncleanEpoch, lastUncleanEpoch);
   }
 
   public Loss withMissingDirectory(@Nullable Uuid directory) {
-    return new Loss(directory, accepted, uncleanEpoch);
+    return new Loss(directory, accepted, uncleanEpoch, lastUncleanEpoch);
   }
 }

@@ -173,7 +173,7 @@ public record PartitionImage(
     eligible = List.copyOf(eligible);
     lost = lost && leader == NO_LEADER;
     if (!lost) {
-      loss = isr.size() == replicas.size() ? Loss.NONE : Loss.since(loss.uncleanEpoch());
+      loss = loss.electionsOnly(isr.size() == replicas.size());
     }
     wiped =
         wiped.isEmpty()
@@ -375,7 +375,7 @@ public record PartitionImage(
         wiped,
         remote,
         true,
-        Loss.since(loss.uncleanEpoch()),
+        loss.electionsOnly(/* allAreInSync= */ false),
         placement);
   }
 

@@ -216,6 +216,7 @@ public final class RecordValues {
             .setLost(state.lost())
             .setLossAccepted(state.loss().accepted())
             .setUncleanEpoch(state.loss().uncleanEpoch())
+            .setLastUncleanEpoch(state.loss().lastUncleanEpoch())
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
@@ -264,7 +265,8 @@ public final class RecordValues {
         new Loss(
             value.hasMissingDirectory() ? uuid(value.getMissingDirectory()) : null,
             value.getLossAccepted(),
-            value.getUncleanEpoch()),
+            value.getUncleanEpoch(),
+            Math.max(value.getUncleanEpoch(), value.getLastUncleanEpoch())),
         value.getPinned()
             ? Placement.PINNED
             : value.getRackAware() ? Placement.RACK_AWARE : Placement.FREE);
