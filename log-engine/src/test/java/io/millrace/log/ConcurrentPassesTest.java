@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,6 +69,19 @@ final class ConcurrentPassesTest {
       logs.get(log).appendAsLeader(Batches.of(1, value), 1);
     }
 
+    void writeToAllSlowly(String value) {
+      for (int log = 0; log < logs.size(); log++) {
+        append(log, value);
+      }
+      ManualLoop.runAll(append);
+      clock.advanceMillis(500);
+      runAll();
+    }
+
+    boolean isDurable(int log) {
+      return logs.get(log).durableEndOffset() == logs.get(log).logEndOffset();
+    }
+
     void runAllButFiles() {
       ManualLoop.runAll(append, background, journal);
     }
@@ -107,16 +121,11 @@ final class ConcurrentPassesTest {
   @Test
   void saturatedDisk_changesItsStrategy_isReported_andSurvivesAPowerCut() {
     Directory directory = new Directory(JournalConfig.DEFAULT);
-    directory.openLogs(12);
+    directory.openLogs(24);
     String value = "x".repeat(50_000);
     int rounds = 66;
     for (int round = 0; round < rounds; round++) {
-      for (int log = 0; log < directory.logs.size(); log++) {
-        directory.append(log, value);
-      }
-      ManualLoop.runAll(directory.append);
-      directory.clock.advanceMillis(500);
-      directory.runAll();
+      directory.writeToAllSlowly(value);
       if (round == rounds / 2) {
         assertThat(directory.manager.saturatedDirectories()).isEmpty();
       }
@@ -126,17 +135,73 @@ final class ConcurrentPassesTest {
         .singleElement()
         .satisfies(
             second -> {
-              assertThat(second.bytes()).isBetween(1_150_000L, 1_210_000L);
-              assertThat(second.journaledBytes()).isBetween(1L, second.bytes() / 3);
+              assertThat(second.bytes()).isBetween(2_300_000L, 2_420_000L);
+              assertThat(second.journaledBytes()).isLessThan(second.bytes() / 10);
             });
     directory.clock.advanceMillis(20_000);
     assertThat(directory.manager.saturatedDirectories()).isEmpty();
     directory.disk.crash();
     directory.reopen();
-    directory.openLogs(12);
+    directory.openLogs(24);
     for (int log = 0; log < directory.logs.size(); log++) {
       assertThat(directory.values(log)).hasSize(rounds).containsOnly(value);
     }
+  }
+
+  @Test
+  void saturatedDisk_journalsTheLogsThatStaySmall_andFlushesThoseThatGrow() {
+    Directory directory = shortOfBandwidth();
+    String batch = "x".repeat(15_000);
+    directory.append(0, LARGE);
+    directory.append(1, LARGE);
+    directory.append(2, batch);
+    directory.append(3, batch);
+    directory.runAllButFiles();
+    directory.append(3, batch);
+    directory.runAllButFiles();
+    assertThat(directory.isDurable(2)).as("while both loops are busy").isFalse();
+
+    ManualLoop.runAll(directory.files);
+    directory.runAllButFiles();
+
+    assertThat(directory.isDurable(2)).isTrue();
+    assertThat(directory.isDurable(3)).isFalse();
+    directory.runAll();
+    assertThat(directory.isDurable(3)).isTrue();
+  }
+
+  @Test
+  @Tag("thorough")
+  void saturatedDisk_keepsWhatItHasAcknowledged_ifThePowerFailsInAnyPass() {
+    for (int seed = 0; seed < 8; seed++) {
+      var random = new SplittableRandom(seed);
+      Directory directory = shortOfBandwidth();
+      for (int steps = random.nextInt(100, 300); steps > 0; steps--) {
+        int size = List.of(100, 15_000, 50_000, 150_000).get(random.nextInt(4));
+        directory.append(random.nextInt(directory.logs.size()), "x".repeat(size));
+        ManualLoop.runAll(directory.loops.get(random.nextInt(directory.loops.size())));
+      }
+      long[] durable = directory.logs.stream().mapToLong(PartitionLog::durableEndOffset).toArray();
+
+      directory.disk.crash(random);
+      directory.reopen();
+      directory.openLogs(durable.length);
+
+      for (int log = 0; log < durable.length; log++) {
+        assertThat(directory.values(log))
+            .as("seed %d", seed)
+            .hasSizeGreaterThanOrEqualTo((int) durable[log]);
+      }
+    }
+  }
+
+  private static Directory shortOfBandwidth() {
+    Directory directory = new Directory(JournalConfig.DEFAULT);
+    directory.openLogs(24);
+    for (int round = 0; round < 20; round++) {
+      directory.writeToAllSlowly("x".repeat(50_000));
+    }
+    return directory;
   }
 
   @Test

@@ -27,6 +27,9 @@ final class DiskTimer {
   /** On a saturated disk, a flush can queue this long behind the writes of other logs. */
   private static final long QUEUE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** The rate of a saturated disk varies, so the extra time outlasts a few poor seconds. */
+  private static final long SATURATION_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private static final long NOT_WAITING = Long.MIN_VALUE;
 
   private final Clock clock;
@@ -34,7 +37,7 @@ final class DiskTimer {
   private final List<Flushes> timed = new CopyOnWriteArrayList<>();
   private final AtomicLong longest = new AtomicLong(DiskDelay.IDLE);
   private volatile boolean loopAnswered = true;
-  private volatile long queueNanos;
+  private volatile long saturatedUntilNanos;
   private long loopAskedNanos;
 
   /** Times flushes that run one after the other. Only one thread updates it at a time. */
@@ -44,8 +47,9 @@ final class DiskTimer {
 
     /** Starts timing the first flush. Each flush may take as long as these bytes need. */
     void begin(long bytes) {
-      allowanceNanos = queueNanos + bytes * NANOS_PER_BYTE;
-      dueNanos.setRelease(clock.monotonicNanos() + allowanceNanos);
+      long now = clock.monotonicNanos();
+      allowanceNanos = (now - saturatedUntilNanos < 0 ? QUEUE_NANOS : 0) + bytes * NANOS_PER_BYTE;
+      dueNanos.setRelease(now + allowanceNanos);
     }
 
     /** Records the delay of a finished flush, and starts timing the next one. */
@@ -69,6 +73,7 @@ final class DiskTimer {
     this.clock = clock;
     this.appendLoop = appendLoop;
     this.loopAskedNanos = clock.monotonicNanos();
+    this.saturatedUntilNanos = loopAskedNanos;
   }
 
   Flushes newFlushes() {
@@ -80,7 +85,9 @@ final class DiskTimer {
   /** Gives later flushes more time if the disk is saturated at a rate that shows no fault. */
   void adaptTo(DiskThroughput second) {
     boolean isSound = second.bytes() * NANOS_PER_BYTE >= TimeUnit.SECONDS.toNanos(1);
-    queueNanos = second.isSaturated() && isSound ? QUEUE_NANOS : 0;
+    if (second.isSaturated() && isSound) {
+      saturatedUntilNanos = clock.monotonicNanos() + SATURATION_NANOS;
+    }
   }
 
   DiskDelay sample(String directory) {

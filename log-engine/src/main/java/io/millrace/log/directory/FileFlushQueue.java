@@ -5,9 +5,11 @@ import io.millrace.log.partition.SegmentedLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Divides the logs that flush their own files among the flush loops. A loop that has finished takes
@@ -21,7 +23,9 @@ final class FileFlushQueue {
 
   private final int workers;
   private final ArrayDeque<FlushPass.Worker> idle;
-  private final Set<SegmentedLog> waiting = new LinkedHashSet<>();
+
+  /** The waiting logs in their order, and whether the journal could take each. */
+  private final Map<SegmentedLog, Boolean> waiting = new LinkedHashMap<>();
 
   /**
    * The directories of the logs in running passes. They are names, because a deleted log in a pass
@@ -37,12 +41,12 @@ final class FileFlushQueue {
   }
 
   /** Adds a log that is in no pass. */
-  void add(SegmentedLog log) {
-    waiting.add(log);
+  void add(SegmentedLog log, boolean mayUseJournal) {
+    waiting.put(log, mayUseJournal);
   }
 
   boolean isWaiting(SegmentedLog log) {
-    return waiting.contains(log);
+    return waiting.containsKey(log);
   }
 
   boolean isFlushing(SegmentedLog log) {
@@ -67,18 +71,23 @@ final class FileFlushQueue {
    *
    * @param oneEach whether a pass has only one log. A pass acknowledges only the records that were
    *     there when it began, so the logs that wait here gather more records for their flush
+   * @param toJournal takes the logs that have gathered too little for a flush of their own
    */
-  List<Assignment> assign(boolean oneEach) {
+  List<Assignment> assign(boolean oneEach, Consumer<SegmentedLog> toJournal) {
     List<Assignment> assigned = new ArrayList<>();
     int share = oneEach ? 1 : (waiting.size() + workers - 1) / workers;
     while (!waiting.isEmpty() && !idle.isEmpty()) {
       List<SegmentedLog> logs = new ArrayList<>(share);
       List<String> directories = new ArrayList<>(share);
       long bytes = 0;
-      for (var next = waiting.iterator(); next.hasNext() && logs.size() < share; ) {
-        SegmentedLog log = next.next();
+      for (var next = waiting.entrySet().iterator(); next.hasNext() && logs.size() < share; ) {
+        var entry = next.next();
+        SegmentedLog log = entry.getKey();
+        boolean mayUseJournal = entry.getValue();
         next.remove();
-        if (log.waitsForFlush() && !log.isDeleted()) {
+        if (mayUseJournal && FlushStrategy.journalsAfterWaiting(log.unflushedBytes())) {
+          toJournal.accept(log);
+        } else if (log.waitsForFlush() && !log.isDeleted()) {
           logs.add(log);
           directories.add(log.directory());
           bytes += log.unflushedBytes();

@@ -58,11 +58,6 @@ final class FlushMeter {
     fileFlushes += files;
   }
 
-  /** The journal's share of the bytes in the current sample. */
-  double journaledShare() {
-    return (double) journaledBytes / Math.max(1, journaledBytes + flushedBytes);
-  }
-
   /** Notes whether records queue for the disk from now on. */
   void setBacklog(boolean exists) {
     long now = clock.monotonicNanos();

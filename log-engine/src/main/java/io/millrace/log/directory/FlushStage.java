@@ -16,6 +16,7 @@ import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +78,9 @@ final class FlushStage {
 
   /** Logs that wait for the end of their pass. They are set aside, so that no scan repeats them. */
   private final Set<SegmentedLog> afterFilePass = new LinkedHashSet<>();
+
+  /** The dirty logs that have come back from the queue of files, because they stayed small. */
+  private final Set<SegmentedLog> stayedSmall = new HashSet<>();
 
   /** How many passes in a row have only waited for the lock of the journal. */
   private int lockedOutPasses;
@@ -160,14 +164,15 @@ final class FlushStage {
     for (var logs = dirty.iterator(); logs.hasNext() && bytes < MAX_JOURNAL_PASS_BYTES; ) {
       SegmentedLog log = logs.next();
       long size = log.unflushedBytes();
+      boolean hasWaited = stayedSmall.remove(log);
       if (!log.waitsForFlush() || log.isDeleted() || files.isWaiting(log)) {
         logs.remove();
         continue;
       }
       if (files.isFlushing(log)) {
         afterFilePass.add(log);
-      } else if (!log.fitsJournal() || !isWorthJournaling(size, bytes)) {
-        files.add(log);
+      } else if (!log.fitsJournal() || !(hasWaited || isWorthJournaling(size, bytes))) {
+        files.add(log, /* mayUseJournal= */ log.fitsJournal());
       } else if (log.tryJournal()) {
         journaled.add(new Part(log, log.takeUnit()));
         meter.journaled(size);
@@ -176,7 +181,7 @@ final class FlushStage {
         journalLocked = true; // waiting for it takes less time than flushing all the other logs
         continue;
       } else {
-        files.add(log);
+        files.add(log, /* mayUseJournal= */ false);
       }
       logs.remove();
     }
@@ -188,7 +193,9 @@ final class FlushStage {
       return;
     }
     journalBusy = false;
-    if (files.isIdle()) {
+    if (!stayedSmall.isEmpty()) {
+      start();
+    } else if (files.isIdle()) {
       waitingForIdle.forEach(Runnable::run);
       waitingForIdle.clear();
     }
@@ -221,14 +228,19 @@ final class FlushStage {
 
   private boolean isWorthJournaling(long size, long bytesInPass) {
     boolean isQuiet = files.isIdle() && bytesInPass <= Journal.MAX_ENTRY_BYTES;
-    return tuning.strategy().journals(size, isQuiet, meter.journaledShare());
+    return tuning.strategy().journals(size, isQuiet);
   }
 
   private void beginFilePasses() {
     if (!stopped) {
-      files.assign(tuning.isBusy()).forEach(this::flushFiles);
+      files.assign(tuning.isBusy(), this::journalInstead).forEach(this::flushFiles);
       measureBacklog();
     }
+  }
+
+  private void journalInstead(SegmentedLog log) {
+    stayedSmall.add(log);
+    dirty.add(log);
   }
 
   private void measureBacklog() {

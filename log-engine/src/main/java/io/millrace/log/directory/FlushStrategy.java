@@ -10,30 +10,36 @@ enum FlushStrategy {
   /** The quickest answers from a disk with capacity to spare. */
   LOW_LATENCY,
 
-  /** For a disk that lacks bandwidth. The journal takes only a quarter of the bytes. */
+  /** For a disk that lacks bandwidth. The journal takes only what stays small while it waits. */
   SAVE_BANDWIDTH,
 
   /** For a disk that has to seek. The journal takes every write that fits. */
   SAVE_OPERATIONS;
 
-  /** A flush writes at least this much in addition: a partial page, and the file's metadata. */
-  private static final int FLUSH_OVERHEAD_BYTES = 8 << 10;
+  /** On ext4, a flush writes about this much in addition: a partial page, and the metadata. */
+  private static final int FLUSH_OVERHEAD_BYTES = 20 << 10;
+
+  /** A write of this size is unlikely to grow beyond the overhead, and need not wait. */
+  private static final int TINY_WRITE_BYTES = 8 << 10;
 
   /** Up to this size, a second copy takes less time than a flush. */
   private static final int SMALL_WRITE_BYTES = Journal.MAX_ENTRY_BYTES / 2;
 
   /**
-   * Whether a write that fits the journal goes there.
+   * Whether a write that fits the journal goes there at once.
    *
    * @param isQuiet whether the disk has hardly any other work
-   * @param journaledShare the journal's share of the latest bytes, from 0 to 1
    */
-  boolean journals(long size, boolean isQuiet, double journaledShare) {
+  boolean journals(long size, boolean isQuiet) {
     return switch (this) {
       case LOW_LATENCY -> size <= SMALL_WRITE_BYTES || isQuiet;
-      case SAVE_BANDWIDTH ->
-          size <= FLUSH_OVERHEAD_BYTES || (size <= SMALL_WRITE_BYTES && journaledShare < 0.25);
+      case SAVE_BANDWIDTH -> size <= TINY_WRITE_BYTES;
       case SAVE_OPERATIONS -> true;
     };
+  }
+
+  /** Whether a log that has waited for its flush goes to the journal after all. */
+  static boolean journalsAfterWaiting(long size) {
+    return size <= FLUSH_OVERHEAD_BYTES;
   }
 }

@@ -37,7 +37,10 @@ record FlushTuning(
    */
   private static final double LOSING_RATIO = 0.97;
 
-  /** A trial that falls below this share of the usual rate ends early. */
+  /**
+   * Before and after the end of its trial, a strategy is given up only below this share of the
+   * usual rate.
+   */
   private static final double HOPELESS_RATIO = 0.3;
 
   private static final double LIGHT_LOAD_RATIO = 0.7;
@@ -74,7 +77,7 @@ record FlushTuning(
   }
 
   private FlushTuning endIfDue(DiskThroughput second) {
-    double least = (seconds < TRIAL_SECONDS ? HOPELESS_RATIO : LOSING_RATIO) * usualRate;
+    double least = (seconds == TRIAL_SECONDS ? LOSING_RATIO : HOPELESS_RATIO) * usualRate;
     if (second.isSaturated() && seconds > SETTLING_SECONDS + 1 && rate < least) {
       return changeTo(LOW_LATENCY, Math.min(streak, 0) - 1);
     }

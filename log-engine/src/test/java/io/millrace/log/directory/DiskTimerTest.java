@@ -59,6 +59,20 @@ class DiskTimerTest {
     assertThat(timer.sample("d").pendingNanos()).isEqualTo(lateSeconds * 1_000_000_000);
   }
 
+  @ParameterizedTest
+  @CsvSource({"14, 1", "15, 3"})
+  void extraTime_outlastsSomePoorSeconds(int poorSeconds, long lateSeconds) {
+    timer.adaptTo(new DiskThroughput(60 << 20, 0, 0, true));
+    for (int i = 0; i < poorSeconds; i++) {
+      clock.advanceMillis(1_000);
+      timer.adaptTo(new DiskThroughput(10 << 20, 0, 0, false));
+    }
+    flushes.begin(0);
+    clock.advanceMillis(3_000);
+
+    assertThat(timer.sample("d").pendingNanos()).isEqualTo(lateSeconds * 1_000_000_000);
+  }
+
   @Test
   void blockedAppendLoop_countsAsAnUnfinishedWrite() {
     clock.advanceMillis(1_000);

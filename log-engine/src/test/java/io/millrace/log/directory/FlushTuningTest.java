@@ -47,6 +47,7 @@ final class FlushTuningTest {
     final int writeBytes;
     final Random random;
     final double[] shares;
+    double noise = 0.1;
     int changes;
 
     Replicas(int writeBytes, int seed) {
@@ -56,11 +57,9 @@ final class FlushTuningTest {
     }
 
     private double shareOf(FlushStrategy strategy) {
-      double journaled = 0;
-      for (int writes = 1; writes <= 100; writes++) {
-        journaled += strategy.journals(writeBytes, false, journaled / writes) ? 1 : 0;
-      }
-      return journaled / 100;
+      return strategy.journals(writeBytes, false) || FlushStrategy.journalsAfterWaiting(writeBytes)
+          ? 1
+          : 0;
     }
 
     double best(Disk disk) {
@@ -82,7 +81,7 @@ final class FlushTuningTest {
       for (FlushTuning one : tunings) {
         rate = Math.min(rate, disk.capacity(shares[one.strategy().ordinal()], writeBytes));
       }
-      double bytes = rate * random.nextDouble(0.9, 1.1);
+      double bytes = rate * random.nextDouble(1 - noise, 1 + noise);
       for (int i = 0; i < tunings.size(); i++) {
         FlushTuning before = tunings.get(i);
         double share = shares[before.strategy().ordinal()];
@@ -131,6 +130,20 @@ final class FlushTuningTest {
       load.run(disk, demand, HOUR);
 
       assertThat(load.changes).isLessThanOrEqualTo(4);
+    }
+  }
+
+  /** Single seconds of a real disk can differ by a factor of three. */
+  @ParameterizedTest
+  @CsvSource({"THROTTLED", "FEW_OPERATIONS", "SPINNING"})
+  void erraticDisk_getsNearlyItsBestRate_andRarelyChanges(Disk disk) {
+    for (int seed = 0; seed < 20; seed++) {
+      var load = new Replicas(45_000, seed);
+      load.noise = 0.5;
+      load.run(disk, UNLIMITED, HOUR);
+
+      assertThat(load.run(disk, UNLIMITED, HOUR)).isGreaterThan(0.95 * load.best(disk));
+      assertThat(load.changes).isLessThanOrEqualTo(20);
     }
   }
 
