@@ -125,7 +125,7 @@ final class FetcherPool {
       case FOLLOW -> CopyLimit.NONE;
       case CATCH_UP ->
           new SharedThrottle(
-              throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)));
+              throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)), clients);
       case MOVE -> pace(MovePace.Speed.GENTLE, purpose);
       case URGENT_MOVE -> pace(MovePace.Speed.URGENT, purpose);
     };

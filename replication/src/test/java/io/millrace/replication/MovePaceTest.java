@@ -53,6 +53,18 @@ class MovePaceTest {
   }
 
   @Test
+  void replicaThatCatchesUp_holdsUpMoves() {
+    MovePace gentle = pace(Speed.GENTLE, 1);
+    gentle.leaderIsIdle(true);
+    CopyLimit catchingUp = new SharedThrottle(CopyLimit.NONE, () -> 1, clients);
+
+    catchingUp.copied(MOVED, 0);
+    assertThat(restAfterFetch(gentle, 10)).isZero();
+    catchingUp.copied(MOVED, 1_000);
+    assertThat(restAfterFetch(gentle, 10)).isEqualTo(30);
+  }
+
+  @Test
   void limitOfTheOperator_alsoAppliesToIdleBrokers() {
     MovePace pace = throttled(limit(500));
     clock.advanceMillis(1_000);
