@@ -298,8 +298,9 @@ final class DataDirectories {
       SpareFile.releaseIfNeeded(files); // the quorum writes before the logs are opened
       files.closeFiles();
     }
+    // The file stays empty, because a full disk is opened too, and waits for space.
     Path probe = path.resolve(".millrace-probe");
-    Files.write(probe, new byte[] {1});
+    Files.write(probe, new byte[0]);
     Files.delete(probe);
     if (known != null) {
       repair(path);

@@ -82,6 +82,21 @@ class NodeStartTest {
   }
 
   @Test
+  void fullDirectoryWithoutSpareSpace_isNotLeftOut() throws IOException {
+    SmallDisk disk = SmallDisk.mount(directory.resolve("small"), 1);
+    try {
+      Path large = directory.resolve("large");
+      open(large, disk.path()).joinCluster("ours");
+      assertThatThrownBy(() -> Files.write(disk.path().resolve("other-file"), new byte[1 << 20]))
+          .isInstanceOf(IOException.class);
+
+      assertThat(open(large, disk.path()).paths()).containsExactly(large, disk.path());
+    } finally {
+      disk.unmount();
+    }
+  }
+
+  @Test
   void directoryOfAnotherNode_isRefused() {
     DataDirectories.open(List.of(directory), 1, new SplittableRandom(1));
 
