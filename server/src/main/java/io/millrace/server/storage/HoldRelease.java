@@ -2,6 +2,7 @@ package io.millrace.server.storage;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.health.Check;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicsImage;
@@ -32,6 +33,7 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
     List<String> notes = hold.isActive() && request.dryRun() ? expiring() : new ArrayList<>();
     if (hold == StorageHold.RECOVERY) {
       notes.addAll(noLongerTiered());
+      notes.addAll(unlistedPartitions());
     }
     Set<Uuid> gone = new Sweep(store, clock).goneTopics();
     TopicsImage topics = store.metadata().image().topics();
@@ -99,6 +101,20 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
                     + topic.name()
                     + " has objects, but is not tiered in the recovered metadata. To read them, set remote.storage.enable=true and run 'millrace storage repair'.")
         .toList();
+  }
+
+  /** The finding about these partitions ends with the hold. */
+  private List<String> unlistedPartitions() throws IOException {
+    List<String> notes = new ArrayList<>();
+    UnlistedUploads unlisted = new UnlistedUploads(store);
+    unlisted.search();
+    unlisted.report(
+        finding -> {
+          if (finding.is(Check.PARTITIONS_UNLISTED)) {
+            notes.add(finding.cause() + ". To read their records, add the missing partitions.");
+          }
+        });
+    return notes;
   }
 
   private List<String> expiring() throws IOException {
