@@ -70,7 +70,7 @@ public final class ClientActivity {
     urgentUntilNanos = clock.monotonicNanos() + URGENT_FOR_NANOS;
   }
 
-  /** Whether an urgent move is making progress. A move that is stuck holds up no other move. */
+  /** Whether an urgent move or a catch-up is making progress. A stuck copy holds up no move. */
   boolean copiesUrgently() {
     return clock.monotonicNanos() - urgentUntilNanos < 0;
   }

@@ -78,14 +78,26 @@ public final class ErasureGate {
    * Whether the log of a replica that has moved away must be set aside instead of erased.
    *
    * @param log null if the log is closed
-   * @param followedEpoch the last unclean election after which the replica is known to have been in
-   *     sync; 0 if there is none
+   * @param followedEpoch the last unclean election whose leader the replica is known to have
+   *     followed; 0 if there is none
    */
   static boolean mayHaveGivenUpRecords(
       @Nullable PartitionLog log, PartitionImage state, int followedEpoch) {
     int uncleanEpoch = state.loss().lastUncleanEpoch();
     return uncleanEpoch > followedEpoch
-        && (log == null || (log.logEndOffset() > 0 && log.latestEpoch() < uncleanEpoch));
+        && (log == null
+            || (log.logStartOffset() < log.logEndOffset() && log.latestEpoch() < uncleanEpoch));
+  }
+
+  /**
+   * The {@code followedEpoch} of a replica in this state. The target of a move has followed the
+   * leader unless an unclean election is still unsettled.
+   */
+  static int followedEpoch(PartitionImage state, int broker) {
+    boolean hasFollowed =
+        state.isElectable(broker)
+            || (state.isBeingAdded(broker) && state.loss().uncleanEpoch() == 0);
+    return hasFollowed ? state.loss().lastUncleanEpoch() : 0;
   }
 
   /**
@@ -99,7 +111,8 @@ public final class ErasureGate {
     long from = Math.max(offset, log.logStartOffset());
     // After a restore of the quorum, acknowledged records can have a newer epoch than the metadata.
     boolean isFromOtherHistory =
-        predatesUncleanElection(log, state) || log.latestEpoch() > state.leaderEpoch();
+        log.latestEpoch() < state.loss().lastUncleanEpoch()
+            || log.latestEpoch() > state.leaderEpoch();
     long acknowledgedEnd = isFromOtherHistory ? log.logEndOffset() : log.highWatermark();
     return from < acknowledgedEnd
         ? log.setAsideFrom(from, isWanted)

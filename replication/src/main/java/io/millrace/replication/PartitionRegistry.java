@@ -563,10 +563,7 @@ public final class PartitionRegistry implements ImageListener {
     } else if (!(now instanceof Moved)) {
       states.remove(id); // requests must not find a stopped replica
       PartitionImage before = change.before();
-      int followed =
-          before != null && before.isElectable(context.nodeId())
-              ? before.loss().lastUncleanEpoch()
-              : 0;
+      int followed = before == null ? 0 : ErasureGate.followedEpoch(before, context.nodeId());
       states.set(new Moved(id, stop(now, "replica moved away"), new EpochTimer(context), followed));
     }
   }

@@ -16,10 +16,12 @@ import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.Purge;
+import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
@@ -55,6 +57,24 @@ class ErasureGateTest {
     assertThat(hasMoved(1, 2)).as("eligible").isFalse();
     assertThat(hasMoved(1, 1)).as("in sync").isFalse();
     assertThat(hasMoved(PartitionImage.NO_LEADER, 3)).isFalse();
+  }
+
+  @Test
+  void uncleanElection_isFollowedByReplicasInSync_andByTheTargetsOfLaterMoves() {
+    var unsettled =
+        new PartitionImage(0, List.of(1, 2), List.of(1), 1, 5, 0).withLoss(Loss.since(5));
+    var settled = unsettled.withReplicas(List.of(1), List.of(1), 1, null);
+    var move = new Reassignment(List.of(1), List.of(1, 3));
+
+    assertThat(ErasureGate.followedEpoch(unsettled, 1)).isEqualTo(5);
+    assertThat(ErasureGate.followedEpoch(unsettled, 2)).isZero();
+    assertThat(
+            ErasureGate.followedEpoch(
+                unsettled.withReplicas(List.of(1, 3), List.of(1), 1, move), 3))
+        .isZero();
+    assertThat(
+            ErasureGate.followedEpoch(settled.withReplicas(List.of(1, 3), List.of(1), 1, move), 3))
+        .isEqualTo(5);
   }
 
   @Test

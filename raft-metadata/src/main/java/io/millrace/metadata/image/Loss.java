@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     the topic's config says so
  * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
  *     have been in sync again
- * @param lastUncleanEpoch like {@code uncleanEpoch}, but never forgotten, because a former replica
- *     can return at any time
+ * @param lastUncleanEpoch like {@code uncleanEpoch}, but kept until the quorum is recovered,
+ *     because a former replica can return at any time
  */
 @Internal
 public record Loss(
