@@ -83,7 +83,7 @@ final class FileFlushQueue {
       for (var next = waiting.entrySet().iterator(); next.hasNext() && logs.size() < share; ) {
         var entry = next.next();
         SegmentedLog log = entry.getKey();
-        boolean mayUseJournal = entry.getValue();
+        boolean mayUseJournal = entry.getValue() && log.fitsJournal();
         next.remove();
         if (mayUseJournal && FlushStrategy.journalsAfterWaiting(log.unflushedBytes())) {
           toJournal.accept(log);

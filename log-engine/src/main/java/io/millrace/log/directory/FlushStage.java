@@ -179,6 +179,9 @@ final class FlushStage {
         bytes += size + log.directory().length();
       } else if (lockedOutPasses < MAX_LOCKED_OUT_PASSES && journal.isLocked()) {
         journalLocked = true; // waiting for it takes less time than flushing all the other logs
+        if (hasWaited) {
+          stayedSmall.add(log);
+        }
         continue;
       } else {
         files.add(log, /* mayUseJournal= */ false);

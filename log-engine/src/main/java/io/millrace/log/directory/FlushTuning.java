@@ -37,10 +37,7 @@ record FlushTuning(
    */
   private static final double LOSING_RATIO = 0.97;
 
-  /**
-   * Before and after the end of its trial, a strategy is given up only below this share of the
-   * usual rate.
-   */
+  /** Below this share of the usual rate, a strategy is given up at any time. */
   private static final double HOPELESS_RATIO = 0.3;
 
   private static final double LIGHT_LOAD_RATIO = 0.7;
@@ -78,7 +75,9 @@ record FlushTuning(
 
   private FlushTuning endIfDue(DiskThroughput second) {
     double least = (seconds == TRIAL_SECONDS ? LOSING_RATIO : HOPELESS_RATIO) * usualRate;
-    if (second.isSaturated() && seconds > SETTLING_SECONDS + 1 && rate < least) {
+    boolean isJudged =
+        seconds == TRIAL_SECONDS || (second.isSaturated() && seconds > SETTLING_SECONDS + 1);
+    if (isJudged && rate < least) {
       return changeTo(LOW_LATENCY, Math.min(streak, 0) - 1);
     }
     int wins = Math.max(streak, 0);
