@@ -59,10 +59,23 @@ final class ReplicaRepairs {
 
   /** Keeps a damaged replica from taking its first role if other replicas have all its records. */
   void checkBeforeFirstRole(ReplicatedPartition partition, PartitionImage state) {
-    String damage = partition.log().lostStartEnd() < 0 ? partition.log().damage() : null;
+    String damage = tolerableLostEnd(partition, state) < 0 ? partition.log().damage() : null;
     if (damage != null && !state.isr().equals(List.of(context.nodeId()))) {
       partition.takeOutOfService("its data is damaged: " + damage);
     }
+  }
+
+  /**
+   * As {@link PartitionLog#lostStartEnd}, but -1 for the target of a move. That replica is rebuilt
+   * at once, because it would otherwise get in sync and replace a complete replica.
+   */
+  private long tolerableLostEnd(ReplicatedPartition partition, PartitionImage state) {
+    boolean isUnfinishedCopy =
+        state.isBeingAdded(context.nodeId())
+            && !state.isElectable(context.nodeId())
+            && !state.lost()
+            && !state.remote().hasRecords();
+    return isUnfinishedCopy ? -1 : partition.log().lostStartEnd();
   }
 
   private void leaveServiceIfPossible(
@@ -73,7 +86,7 @@ final class ReplicaRepairs {
     if (topic == null || state == null) {
       return;
     }
-    long lostEnd = partition.log().lostStartEnd();
+    long lostEnd = tolerableLostEnd(partition, state);
     boolean needsRebuild =
         lostEnd < 0
             ? partition.log().damage() != null // the log start may just have passed the damage

@@ -370,6 +370,18 @@ class PartitionRegistryTest {
     assertThat(log.damage()).isNull();
   }
 
+  @Test
+  void targetOfAMoveWithoutItsOldestSegment_startsAgain() throws IOException {
+    var move = new Reassignment(List.of(2), List.of(1));
+    var state =
+        new PartitionImage(0, List.of(1, 2), List.of(2), 2, 2, 2, move, List.of(), List.of());
+    var topic = new TopicImage(ID.topicId(), ID.topic(), List.of(state));
+
+    PartitionLog log = startWithoutFirstSegment(TopicsImage.EMPTY.with(topic), 1L << 30);
+
+    assertThat(log.logEndOffset()).isZero();
+  }
+
   private static TopicsImage ledByBroker2(RemoteLog remote) {
     var state = new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 2, 2).withRemote(remote);
     return TopicsImage.EMPTY.with(new TopicImage(ID.topicId(), ID.topic(), List.of(state)));
