@@ -252,6 +252,11 @@ final class LeaderPartition implements PartitionRole {
     return truncations.allows(follower, committedEnd, rivals);
   }
 
+  /** Whether a clean election can choose a follower. Any thread. */
+  boolean isElectable(ReplicaProgress follower) {
+    return rivals.contains(follower);
+  }
+
   /** A follower's log ends before a removed tombstone. Any thread. */
   void onOutdatedFollower(ReplicaProgress follower, long brokerEpoch) {
     boolean unused = // the next fetch reports it again

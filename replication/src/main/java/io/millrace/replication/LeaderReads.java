@@ -65,6 +65,13 @@ final class LeaderReads {
         localStart);
   }
 
+  /** Whether the batch before an offset is damaged, or disagrees with the stored epochs. */
+  boolean isDamagedBefore(long offset) {
+    LogRead read = log.read(offset - 1, 1, offset, true);
+    read.asRecords().release();
+    return read.error() == ErrorCode.KAFKA_STORAGE_ERROR;
+  }
+
   /** The answer for a follower whose log cannot be continued. */
   ReadResult startAgain(PartitionRole role, ErrorCode error, long localStart) {
     return new ReadResult(

@@ -418,6 +418,16 @@ public final class ReplicatedPartition {
     ReadResult result =
         reads.read(
             leader, throttled ? request.atMost(context.leaderThrottle().bytesPerFetch()) : request);
+    EpochEnd diverging = result.diverging();
+    if (replica != null
+        && diverging != null
+        && diverging.epoch() < request.lastFetchedEpoch()
+        && leader.isElectable(replica)
+        && reads.isDamagedBefore(diverging.endOffset())) {
+      // This log may have forgotten the follower's epoch. The follower stays whole, to take over.
+      result =
+          ReadResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, held.leaderId(), held.leaderEpoch());
+    }
     if (!request.isFollower()) {
       leader.traffic().read(result.records().sizeInBytes());
     }

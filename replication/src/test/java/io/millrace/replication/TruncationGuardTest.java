@@ -2,6 +2,8 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.ErrorCode;
+import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,26 @@ class TruncationGuardTest {
     assertThat(isToldToTruncate(2, 5)).isFalse();
     assertThat(node.log.isOffline()).isTrue();
     assertThat(node.log.damage()).contains("up to offset 5");
+  }
+
+  @Test
+  void damageWhereTheLeadersEpochEnds_truncatesNoElectableFollower() throws IOException {
+    var forgotten = ReadRequest.ofFollower(2, 0, 0, 4, 1, 1, 0, 1_000, true);
+    assertThat(node.partition.read(forgotten, 0).diverging()).isNotNull();
+    node.produce(1, "b");
+    node.runAll();
+    node.append.execute(
+        () -> {
+          node.log.truncateTo(1); // empties the cache
+          node.log.startEpoch(4);
+        });
+    node.runAll();
+
+    node.disk.corrupt(
+        Fixture.ID.directoryName() + "/00000000000000000000.log", node.log.sizeInBytes() - 1);
+
+    assertThat(node.partition.read(forgotten, 0).error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    assertThat(node.fetch(3, 1, 4, 1).diverging()).as("out of sync").isNotNull();
   }
 
   @Test
