@@ -8,7 +8,7 @@ import io.millrace.api.Internal;
  * @param journaledBytes the bytes of records that went through the journal, and are written twice
  * @param flushedBytes the bytes of records that were flushed in their own files
  * @param fileFlushes how many flushes those files needed
- * @param isSaturated whether records were queueing for the disk nearly all the time
+ * @param isSaturated whether records were queueing for the disk most of the recent time
  */
 @Internal
 public record DiskThroughput(

@@ -123,7 +123,7 @@ final class ConcurrentPassesTest {
     Directory directory = new Directory(JournalConfig.DEFAULT);
     directory.openLogs(24);
     String value = "x".repeat(50_000);
-    int rounds = 66;
+    int rounds = 72;
     for (int round = 0; round < rounds; round++) {
       directory.writeToAllSlowly(value);
       if (round == rounds / 2) {
@@ -198,7 +198,7 @@ final class ConcurrentPassesTest {
   private static Directory shortOfBandwidth() {
     Directory directory = new Directory(JournalConfig.DEFAULT);
     directory.openLogs(24);
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < 26; round++) {
       directory.writeToAllSlowly("x".repeat(50_000));
     }
     return directory;

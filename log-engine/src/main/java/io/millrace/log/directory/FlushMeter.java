@@ -14,10 +14,19 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the append loop, except for lastingSaturation")
 final class FlushMeter {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final double SATURATED_SHARE = 0.8;
+
+  /**
+   * Equal replicas take turns at holding up their producers, so no disk has a queue all the time.
+   */
+  private static final double SATURATED_SHARE = 0.5;
+
+  private static final double SECONDS_IN_SHARE = 4;
 
   /** Below this rate, a queue comes from a stall or from new logs, and not from the records. */
   private static final long MIN_SATURATED_BYTES = 1 << 20;
+
+  /** Records queue behind a pass that takes this long, however few bytes it has. */
+  private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final double SAMPLES_IN_AVERAGE = 8;
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -30,7 +39,12 @@ final class FlushMeter {
   private long beganNanos;
   private long updatedNanos;
   private boolean hasBacklog;
+  private boolean isFlushing;
   private long backlogNanos;
+
+  /** The share of the time in which records were queueing, as a moving average. */
+  private double backlogShare;
+
   private long journaledBytes;
   private long flushedBytes;
   private long fileFlushes;
@@ -58,12 +72,14 @@ final class FlushMeter {
     fileFlushes += files;
   }
 
-  /** Notes whether records queue for the disk from now on. */
-  void setBacklog(boolean exists) {
+  /** Notes whether a pass is running from now on, and whether records queue for the disk. */
+  void setState(boolean flushes, boolean queues) {
     long now = clock.monotonicNanos();
-    backlogNanos += hasBacklog ? now - updatedNanos : 0;
+    long elapsed = now - updatedNanos;
+    backlogNanos += hasBacklog || (isFlushing && elapsed >= LONG_PASS_NANOS) ? elapsed : 0;
     updatedNanos = now;
-    hasBacklog = exists;
+    isFlushing = flushes;
+    hasBacklog = queues;
     if (now - beganNanos >= SECOND_NANOS) {
       endSample(now);
     }
@@ -80,8 +96,10 @@ final class FlushMeter {
   private void endSample(long now) {
     long nanos = now - beganNanos;
     double seconds = (double) nanos / SECOND_NANOS;
+    backlogShare +=
+        ((double) backlogNanos / nanos - backlogShare) * Math.min(1, seconds / SECONDS_IN_SHARE);
     boolean isSaturated =
-        backlogNanos >= SATURATED_SHARE * nanos
+        backlogShare >= SATURATED_SHARE
             && journaledBytes + flushedBytes >= MIN_SATURATED_BYTES * seconds;
     var sample =
         new DiskThroughput(

@@ -247,7 +247,8 @@ final class FlushStage {
   }
 
   private void measureBacklog() {
-    meter.setBacklog(
+    meter.setState(
+        bytesInJournalPass > 0 || !files.isIdle(),
         bytesInJournalPass + files.flushingBytes() >= BACKLOG_BYTES || !files.hasIdleLoop());
   }
 

@@ -65,7 +65,7 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
   static Finding saturated(int nodeId, String path, DiskThroughput second) {
     return Check.DISK_SATURATED.found(
         Subject.ofNode(nodeId),
-        "%s on broker %s is saturated at %s of records a second: %s are written twice through the journal, and the rest needs %s flushes"
+        "%s on broker %s is saturated at %s of records a second. Of these, %s come in small batches, which take twice their bandwidth. The rest takes %s flushes, each of which is at least one operation"
             .formatted(
                 path,
                 nodeId,
