@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -81,6 +82,13 @@ public enum Move implements Workload {
         new NewTopic(topic, replicas)
             .configs(Map.of("min.insync.replicas", "1", "file.delete.delay.ms", "0"));
     cluster.clients().admin().createTopics(List.of(created)).all().get();
+    // If Kafka refuses a first batch but takes the second, it refuses the first one for good.
+    try (var sender = new Sender(cluster, Map.of())) {
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        sender.send(new ProducerRecord<>(topic, partition, null, new byte[1]));
+      }
+      sender.flush();
+    }
     new Produce(RECORD_BYTES).send(cluster, topic, sent -> sent * RECORD_BYTES < bytes);
     Machine.sync();
     Thread.sleep(1_500); // a cluster that has just been written to is not idle
