@@ -6,6 +6,8 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Reassignment;
 import io.millrace.replication.FetcherPlacement.Slot;
 import io.millrace.replication.follower.CopyLimit;
 import io.millrace.replication.follower.FetchTarget;
@@ -136,9 +138,16 @@ final class FetcherPool {
         speed,
         throttle,
         id -> throttle.appliesTo(id, config.nodeId()),
+        this::isMovedAutomatically,
         clock,
         clients,
         () -> counts.getOrDefault(purpose, 0));
+  }
+
+  private boolean isMovedAutomatically(TopicPartitionId id) {
+    PartitionImage state = image.get().topics().partition(id.topicId(), id.partition());
+    Reassignment move = state == null ? null : state.reassignment();
+    return move != null && move.reason() != null;
   }
 
   void unassign(TopicPartitionId id) {

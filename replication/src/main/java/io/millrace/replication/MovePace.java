@@ -59,6 +59,7 @@ final class MovePace implements CopyLimit {
   private final Speed speed;
   private final CopyLimit throttle;
   private final Predicate<TopicPartitionId> isThrottled;
+  private final Predicate<TopicPartitionId> isAutomatic;
   private final Clock clock;
   private final ClientActivity clients;
   private final IntSupplier leaders;
@@ -82,12 +83,14 @@ final class MovePace implements CopyLimit {
   /**
    * @param throttle the limit of the operator
    * @param isThrottled whether that limit applies to a partition
+   * @param isAutomatic whether the controller has begun a partition's move by itself
    * @param leaders from how many leaders this broker copies moved partitions at this speed now
    */
   MovePace(
       Speed speed,
       CopyLimit throttle,
       Predicate<TopicPartitionId> isThrottled,
+      Predicate<TopicPartitionId> isAutomatic,
       Clock clock,
       ClientActivity clients,
       IntSupplier leaders) {
@@ -95,6 +98,7 @@ final class MovePace implements CopyLimit {
     this.speed = speed;
     this.throttle = throttle;
     this.isThrottled = isThrottled;
+    this.isAutomatic = isAutomatic;
     this.clock = clock;
     this.leaders = leaders;
     this.restUntilNanos = clock.monotonicNanos();
@@ -109,7 +113,7 @@ final class MovePace implements CopyLimit {
       fetches++;
       long took = now - sentNanos;
       quickestNanos = Math.min(quickestNanos, took);
-      step = nextStep();
+      step = nextStep(id);
       restUntilNanos = now + Math.min(LONGEST_REST_NANOS, (long) (took * restFactor()));
     }
     long wait = isThrottled.test(id) ? throttle.waitNanos(id) : Math.max(0, restUntilNanos - now);
@@ -119,7 +123,7 @@ final class MovePace implements CopyLimit {
     return wait;
   }
 
-  private int nextStep() {
+  private int nextStep(TopicPartitionId id) {
     long window = Headroom.windowAt(clock.wallMillis());
     boolean hasHeadroom = leaderHasHeadroom && clients.hasHeadroom();
     if ((!hasHeadroom && Headroom.isLull(window))
@@ -127,8 +131,9 @@ final class MovePace implements CopyLimit {
       return 0;
     }
     if (window != adjustedIn) {
-      // A short move would be over before it had climbed the steps.
-      int raised = adjustedIn < 0 ? TOP_STEP : Math.min(TOP_STEP, allowedStep + 1);
+      // An operator waits for a short move, which would be over before it had climbed the steps.
+      int raised =
+          adjustedIn < 0 && !isAutomatic.test(id) ? TOP_STEP : Math.min(TOP_STEP, allowedStep + 1);
       allowedStep = hasHeadroom ? raised : Math.max(0, allowedStep - speed.stepsDown);
       adjustedIn = window;
     }

@@ -19,11 +19,12 @@ class MovePaceTest {
   private final ClientActivity clients = new ClientActivity(clock);
 
   private MovePace pace(Speed speed, int leaders) {
-    return new MovePace(speed, CopyLimit.NONE, id -> false, clock, clients, () -> leaders);
+    return new MovePace(
+        speed, CopyLimit.NONE, id -> false, id -> false, clock, clients, () -> leaders);
   }
 
   private MovePace throttled(CopyLimit limit) {
-    return new MovePace(Speed.GENTLE, limit, id -> true, clock, clients, () -> 1);
+    return new MovePace(Speed.GENTLE, limit, id -> true, id -> false, clock, clients, () -> 1);
   }
 
   @Test
@@ -38,6 +39,17 @@ class MovePaceTest {
     assertThat(restsInNextWindows(pace, 4)).containsExactly(0, 0, 10, 30);
 
     pace.leaderIsIdle(true);
+    assertThat(restsInNextWindows(pace, 4)).containsExactly(19, 10, 5, 0);
+  }
+
+  @Test
+  void automaticMove_climbsTheSteps() {
+    var pace =
+        new MovePace(
+            Speed.GENTLE, CopyLimit.NONE, id -> false, id -> true, clock, clients, () -> 1);
+    clock.advanceMillis(1_000);
+    pace.leaderIsIdle(true);
+
     assertThat(restsInNextWindows(pace, 4)).containsExactly(19, 10, 5, 0);
   }
 

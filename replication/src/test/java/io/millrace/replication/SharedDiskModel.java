@@ -76,7 +76,10 @@ final class SharedDiskModel {
   /** Starts endless moves from leaders that have no clients. */
   SharedDiskModel withMoves(Speed speed, int leaders) {
     for (int i = 0; i < leaders; i++) {
-      fetch(new MovePace(speed, CopyLimit.NONE, id -> false, clock, clients, () -> leaders), speed);
+      fetch(
+          new MovePace(
+              speed, CopyLimit.NONE, id -> false, id -> false, clock, clients, () -> leaders),
+          speed);
     }
     return this;
   }
