@@ -58,6 +58,9 @@ final class SelfBalancing {
    */
   static final int COPIES_PER_BROKER = 10;
 
+  /** Moves for disks and racks are less urgent, so each survey starts only one for each broker. */
+  private static final int STARTS_FOR_LOAD = 1;
+
   private static final int MAX_MOVES_PER_WRITE = 1_000;
   private static final long LOOK_NANOS = 200_000_000;
   private static final long PLAN_NANOS = 1_000_000_000;
@@ -192,7 +195,7 @@ final class SelfBalancing {
       adopt(plan, image, now);
     }
     if (!planned.isEmpty()) {
-      List<Move> due = due(planned, image);
+      List<Move> due = due(planned, image, COPIES_PER_BROKER);
       if (!due.isEmpty()) {
         busyNanos = now;
         write(ControllerEvent.BEGIN_MOVES, latest -> AutomaticMoves.start(latest, due));
@@ -223,7 +226,7 @@ final class SelfBalancing {
       status = new BalanceStatus(outcome.brokers(), outcome.stalls(), status.leaderMoves());
       surveyHadMoves = !outcome.moves().isEmpty();
       if (surveyHadMoves && !goals(image, now).isEmpty()) {
-        startForLoad(due(new ArrayDeque<>(outcome.moves()), image));
+        startForLoad(due(new ArrayDeque<>(outcome.moves()), image, STARTS_FOR_LOAD));
       }
     }
   }
@@ -373,7 +376,7 @@ final class SelfBalancing {
   }
 
   /** Removes and returns the planned moves whose target brokers can begin another copy. */
-  private List<Move> due(Deque<Move> waiting, MetadataImage image) {
+  private List<Move> due(Deque<Move> waiting, MetadataImage image, int startsPerBroker) {
     Map<Integer, Integer> all = new HashMap<>();
     Map<Integer, Integer> automatic = new HashMap<>();
     for (Copy copy : AutomaticMoves.copies(image)) {
@@ -388,7 +391,8 @@ final class SelfBalancing {
       // An operator's moves may be many and throttled. Lost copies must not wait for them.
       Map<Integer, Integer> running = move.rebuilds() ? automatic : all;
       List<Integer> added = move.added();
-      if (added.stream().anyMatch(id -> isBusy(running, id) || isBusy(starting, id))) {
+      if (added.stream()
+          .anyMatch(id -> isBusy(running, id) || starting.getOrDefault(id, 0) >= startsPerBroker)) {
         continue;
       }
       TopicImage topic = image.topics().topic(move.topic());
