@@ -256,6 +256,12 @@ public interface LogManager {
     return Map.of();
   }
 
+  /** How many reads of consumers have not been given to a reader thread yet. Never waits. */
+  @Internal
+  default long waitingPacedReads() {
+    return 0;
+  }
+
   /** Roots of the directories in service. */
   List<String> onlineDirectories();
 

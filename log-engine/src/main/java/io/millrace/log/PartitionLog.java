@@ -371,6 +371,12 @@ public interface PartitionLog {
    */
   CompletableFuture<Void> load(long fromOffset, int maxBytes);
 
+  /** Like {@link #load}, but slows down while producers wait for the disk. */
+  @Internal
+  default CompletableFuture<Void> loadPaced(long fromOffset, int maxBytes) {
+    return load(fromOffset, maxBytes);
+  }
+
   /**
    * The threads that read the disk of this log's directory for clients. Refuses a task when too
    * many wait.

@@ -310,7 +310,10 @@ final class BrokerRuntime {
   void publishMetrics(ServerMetrics metrics) {
     new ReplicaMetrics(config.quorum().nodeId(), metadata, registry, settings, logs, clock)
         .publish(metrics);
-    metrics.add(Metric.DISK_READS_WAITING, "disk-reads-waiting", waitingReads);
+    metrics.add(
+        Metric.DISK_READS_WAITING,
+        "disk-reads-waiting",
+        () -> waitingReads.getAsLong() + logs.waitingPacedReads());
     metrics.add(Metric.ACLS, "acls", () -> metadata.image().acls().size());
     metrics.add(Metric.AUTHORIZATION_FAILURES, "failed-authorization-total", access::refusals);
     metrics.add(Metric.METADATA_REVISION, "metadata-revision", () -> metadata.image().revision());

@@ -883,6 +883,15 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
+  public long waitingPacedReads() {
+    long reads = 0;
+    for (Served served : directories) {
+      reads += served.runtime().waitingPacedReads();
+    }
+    return reads;
+  }
+
+  @Override
   public List<String> onlineDirectories() {
     return directories.stream()
         .map(Served::runtime)

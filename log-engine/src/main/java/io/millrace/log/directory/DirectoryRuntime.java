@@ -38,6 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
   private final Executor readers;
+  private final ReadQueue pacedReads;
   private final ParallelWork parallel;
   private final FlushLoopWork disk;
 
@@ -131,7 +133,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     this.disk = new FlushLoopWork(appendLoop, flushLoop, this);
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
     this.journal = new Journal(storage, config.journal().bytes(), disk::run);
-    this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
+    ReadPace readPace = new ReadPace(clock.monotonicNanos());
+    this.pacedReads = new ReadQueue(readers, appendLoop, clock, readPace);
+    this.flush =
+        new FlushStage(directory, journal, config.journal(), clock, readPace, this::failed);
     this.writeBehind = new WriteBehind(storage, appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.segmentCheckpointer = new SegmentCheckpointer(storage, disk);
@@ -180,6 +185,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
 
   DiskDelay sampleDelay() {
     return isOnline() ? flush.sampleDelay() : DiskDelay.NONE;
+  }
+
+  int waitingPacedReads() {
+    return pacedReads.size();
   }
 
   @Nullable DiskThroughput lastingSaturation() {
@@ -282,6 +291,11 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   @Override
   public Executor readers() {
     return readers;
+  }
+
+  @Override
+  public void readPaced(IntSupplier read) {
+    pacedReads.add(read);
   }
 
   @Override

@@ -68,6 +68,7 @@ final class FlushStage {
   private final Clock clock;
   private final DiskTimer timer;
   private final FlushMeter meter;
+  private final ReadPace readPace;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -99,6 +100,7 @@ final class FlushStage {
       Journal journal,
       JournalConfig config,
       Clock clock,
+      ReadPace readPace,
       Consumer<IOException> failure) {
     this.storage = directory.storage();
     this.appendLoop = directory.appendLoop();
@@ -107,6 +109,7 @@ final class FlushStage {
     this.clock = clock;
     this.timer = new DiskTimer(clock, appendLoop);
     this.meter = new FlushMeter(clock, this::tune);
+    this.readPace = readPace;
     this.failure = failure;
     // The first loop does slow work in the background, and the second one flushes the journal.
     List<EventLoop> loops = directory.flushLoops();
@@ -254,6 +257,7 @@ final class FlushStage {
 
   private void tune(DiskThroughput second) {
     timer.adaptTo(second);
+    readPace.noteWriteRate(second.bytes());
     FlushTuning before = tuning;
     tuning = before.after(second);
     if (tuning.chosen() != before.chosen()) {
@@ -346,6 +350,7 @@ final class FlushStage {
   private final class Outcome implements FlushPass.Listener {
     private final List<Part> parts;
     private final Runnable beforeNextPass;
+    private final long beganNanos = clock.monotonicNanos();
 
     Outcome(List<Part> parts, Runnable beforeNextPass) {
       this.parts = parts;
@@ -382,6 +387,8 @@ final class FlushStage {
     }
 
     private void completed() {
+      long now = clock.monotonicNanos();
+      readPace.noteFlush(appendedBytes(parts), now - beganNanos, now);
       IndependentTasks reports = new IndependentTasks(); // a listener of one log may fail
       for (Part part : parts) {
         if (!stopped) {

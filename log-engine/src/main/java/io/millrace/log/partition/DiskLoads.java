@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ final class DiskLoads {
   private static final class Load {
     final int maxBytes;
     final CompletableFuture<Void> done = new CompletableFuture<>();
+    final AtomicBoolean hasBegun = new AtomicBoolean();
+    volatile boolean isUrgent;
     volatile long freshUntilNanos;
 
     /** One past the last offset whose batch was checked. */
@@ -41,6 +46,7 @@ final class DiskLoads {
   }
 
   private final Executor readers;
+  private final Consumer<IntSupplier> pacedReaders;
   private final Clock clock;
   private final Loader loader;
   private final ConcurrentHashMap<Long, Load> byOffset = new ConcurrentHashMap<>();
@@ -48,8 +54,9 @@ final class DiskLoads {
   /** Grows with the number of recent loads, so that not every new load triggers a sweep. */
   private volatile int sweepAbove = SWEEP_ABOVE;
 
-  DiskLoads(Executor readers, Clock clock, Loader loader) {
+  DiskLoads(Executor readers, Consumer<IntSupplier> pacedReaders, Clock clock, Loader loader) {
     this.readers = readers;
+    this.pacedReaders = pacedReaders;
     this.clock = clock;
     this.loader = loader;
   }
@@ -71,8 +78,20 @@ final class DiskLoads {
    * disk.
    */
   CompletableFuture<Void> load(long fromOffset, int maxBytes) {
+    return load(fromOffset, maxBytes, /* isUrgent= */ true);
+  }
+
+  /** Like {@link #load}, but the load waits for its turn unless an urgent one joins it. */
+  CompletableFuture<Void> loadPaced(long fromOffset, int maxBytes) {
+    return load(fromOffset, maxBytes, /* isUrgent= */ false);
+  }
+
+  private CompletableFuture<Void> load(long fromOffset, int maxBytes, boolean isUrgent) {
     Load known = byOffset.get(fromOffset);
     if (known != null && known.maxBytes >= maxBytes && !isStale(known)) {
+      if (isUrgent && !known.isUrgent && !known.hasBegun.get()) {
+        submit(fromOffset, known, isUrgent);
+      }
       return known.done;
     }
     if (byOffset.size() > sweepAbove) {
@@ -81,29 +100,46 @@ final class DiskLoads {
     }
     Load load = new Load(maxBytes);
     byOffset.put(fromOffset, load);
-    try {
-      readers.execute(() -> run(fromOffset, load));
-    } catch (RejectedExecutionException e) {
-      byOffset.remove(fromOffset, load);
-      load.done.completeExceptionally(e);
-    }
+    submit(fromOffset, load, isUrgent);
     return load.done;
+  }
+
+  private void submit(long fromOffset, Load load, boolean isUrgent) {
+    try {
+      if (isUrgent) {
+        load.isUrgent = true;
+        readers.execute(() -> run(fromOffset, load));
+      } else {
+        pacedReaders.accept(() -> run(fromOffset, load));
+      }
+    } catch (RejectedExecutionException e) {
+      if (load.hasBegun.compareAndSet(false, true)) {
+        byOffset.remove(fromOffset, load);
+        load.done.completeExceptionally(e);
+      }
+    }
   }
 
   private boolean isStale(Load load) {
     return load.done.isDone() && clock.monotonicNanos() - load.freshUntilNanos > 0;
   }
 
-  private void run(long fromOffset, Load load) {
+  /** Returns how many bytes it has loaded. */
+  private int run(long fromOffset, Load load) {
+    if (!load.hasBegun.compareAndSet(false, true)) {
+      return 0;
+    }
     try {
       LogRead read = loader.load(fromOffset, load.maxBytes);
       load.failure = read instanceof LogRead.Failed failed ? failed : null;
       load.checkedTo = read instanceof LogRead.Data data ? data.nextOffset() : -1;
       load.freshUntilNanos = clock.monotonicNanos() + PartitionLog.LOADED_NANOS;
       load.done.complete(null);
+      return read.asRecords().sizeInBytes();
     } catch (RuntimeException | Error e) {
       byOffset.remove(fromOffset, load);
       load.done.completeExceptionally(e);
+      return 0;
     }
   }
 

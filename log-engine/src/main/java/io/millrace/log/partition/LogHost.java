@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /** Services of a directory for its logs. Called on the append loop. */
 public interface LogHost {
@@ -58,6 +59,17 @@ public interface LogHost {
 
   /** Where reads for clients wait for the disk. */
   Executor readers();
+
+  /**
+   * Runs a read on the {@link #readers} when the flushes leave room for it. Any thread.
+   *
+   * @param read returns how many bytes it has read
+   * @throws java.util.concurrent.RejectedExecutionException if too many reads wait
+   */
+  @Internal
+  default void readPaced(IntSupplier read) {
+    readers().execute(read::getAsInt);
+  }
 
   /** Where a reader reserves the records that it copies to the heap. Any thread. */
   default ReadMemory readMemory() {

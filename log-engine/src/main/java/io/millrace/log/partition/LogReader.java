@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,14 +32,13 @@ final class LogReader {
   private final LongConsumer suspects;
 
   /**
-   * @param readers where reads run that wait for the disk
    * @param suspects told of offsets that cannot be read; on the reader's thread
    */
-  LogReader(LogState state, Executor readers, LongConsumer suspects) {
+  LogReader(LogState state, LogHost host, LongConsumer suspects) {
     this.state = state;
     this.suspects = suspects;
     this.aborted = new AbortedSearch(state);
-    this.loads = new DiskLoads(readers, state.clock, this::loadNow);
+    this.loads = new DiskLoads(host.readers(), host::readPaced, state.clock, this::loadNow);
   }
 
   boolean needsDisk(long fromOffset, int maxBytes, boolean committed) {
@@ -71,6 +69,10 @@ final class LogReader {
 
   CompletableFuture<Void> load(long fromOffset, int maxBytes) {
     return loads.load(fromOffset, maxBytes);
+  }
+
+  CompletableFuture<Void> loadPaced(long fromOffset, int maxBytes) {
+    return loads.loadPaced(fromOffset, maxBytes);
   }
 
   LogRead read(
@@ -141,7 +143,7 @@ final class LogReader {
   /** Loads the next records while a sequential reader handles the last ones. */
   private void readAhead(long fromOffset, int maxBytes) {
     if (needsDisk(fromOffset, maxBytes, false)) {
-      loads.load(fromOffset, maxBytes);
+      loads.loadPaced(fromOffset, maxBytes);
     }
   }
 

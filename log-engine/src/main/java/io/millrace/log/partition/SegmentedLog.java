@@ -79,7 +79,7 @@ public final class SegmentedLog implements PartitionLog {
     this.cleaning = new LogCleaning(this, state, host);
     this.repair = new LogRepair(this, state, host);
     this.removedSegments = new RemovedSegmentSearch(this, state, host);
-    this.reader = new LogReader(state, host.readers(), repair::suspect);
+    this.reader = new LogReader(state, host, repair::suspect);
   }
 
   void onDisk(String operation, DiskWork work) {
@@ -898,6 +898,12 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public CompletableFuture<Void> load(long fromOffset, int maxBytes) {
     return reader.load(fromOffset, maxBytes);
+  }
+
+  @Internal
+  @Override
+  public CompletableFuture<Void> loadPaced(long fromOffset, int maxBytes) {
+    return reader.loadPaced(fromOffset, maxBytes);
   }
 
   @Internal

@@ -10,6 +10,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 final class DiskLoadsTest {
@@ -17,10 +18,12 @@ final class DiskLoadsTest {
   private final ManualClock clock = new ManualClock(0);
   private final ManualLoop readers = new ManualLoop("readers", clock);
   private final List<Long> read = new ArrayList<>();
+  private final List<IntSupplier> paced = new ArrayList<>();
   private LogRead answer = new LogRead.Data(MemoryRecords.EMPTY, 0);
   private final DiskLoads loads =
       new DiskLoads(
           readers,
+          paced::add,
           clock,
           (offset, bytes) -> {
             read.add(offset);
@@ -70,6 +73,21 @@ final class DiskLoadsTest {
     assertThat(loads.failure(8)).isNull();
     clock.advanceMillis(2_001);
     assertThat(loads.failure(7)).isNull();
+  }
+
+  @Test
+  void pacedLoad_isDoneOnceAndWithoutWaiting_whenAnUrgentLoadJoinsIt() {
+    CompletableFuture<Void> ofConsumer = loads.loadPaced(7, 100);
+    ManualLoop.runAll(readers);
+    assertThat(ofConsumer).isNotDone();
+
+    CompletableFuture<Void> ofFollower = loads.load(7, 100);
+    ManualLoop.runAll(readers);
+
+    assertThat(ofFollower).isCompleted();
+    assertThat(ofConsumer).isCompleted();
+    paced.forEach(IntSupplier::getAsInt);
+    assertThat(read).containsExactly(7L);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.replication.tier;
 
+import io.millrace.api.Internal;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
@@ -45,6 +46,11 @@ public final class TieredReads {
 
   public CompletableFuture<Void> load(long offset, int maxBytes) {
     return isRemote(offset) ? remote.load(offset, maxBytes) : log.load(offset, maxBytes);
+  }
+
+  @Internal
+  public CompletableFuture<Void> loadPaced(long offset, int maxBytes) {
+    return isRemote(offset) ? remote.load(offset, maxBytes) : log.loadPaced(offset, maxBytes);
   }
 
   /**

@@ -459,10 +459,14 @@ final class FetchAttempt {
     if (loading.isEmpty()) {
       loading = new HashMap<>();
     }
+    // A follower does not yield to producers, because its partition lacks a copy meanwhile.
     loading
         .computeIfAbsent(
             remote ? partition : partition.log().appendLoop(), source -> new ArrayList<>())
-        .add(partition.load(offset, bytes));
+        .add(
+            replicaId >= 0
+                ? partition.load(offset, bytes)
+                : partition.records().loadPaced(offset, bytes));
   }
 
   private ReadRequest readRequest(FetchWish wish, int limit, boolean minOneBatch) {

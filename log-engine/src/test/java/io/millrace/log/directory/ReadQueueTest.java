@@ -1,0 +1,104 @@
+package io.millrace.log.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.LogDirectory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class ReadQueueTest {
+  private static final int READ_BYTES = 1_000_000;
+  private static final int READ_MILLIS = 5;
+
+  private final ManualClock clock = new ManualClock(0);
+  private final ManualLoop readers = new ManualLoop("readers", clock);
+  private final ManualLoop timers = new ManualLoop("timers", clock);
+  private final ReadPace pace = new ReadPace(clock.monotonicNanos());
+  private final ReadQueue queue = new ReadQueue(readers, timers, clock, pace);
+  private final List<Integer> done = new ArrayList<>();
+
+  @Test
+  void quickFlushes_delayNoRead() {
+    assertThat(readsInASecondBeside(1 << 20, 2)).isEqualTo(1_000 / READ_MILLIS);
+  }
+
+  @Test
+  void slowFlushesOfFewRecords_delayNoRead() {
+    assertThat(readsInASecondBeside(1 << 10, 40)).isEqualTo(1_000 / READ_MILLIS);
+  }
+
+  @Test
+  void slowFlushesOfManyRecords_leaveReadsAQuarterOfTheTime() {
+    assertThat(readsInASecondBeside(1 << 20, 40)).isBetween(48, 55);
+  }
+
+  @Test
+  void readsStillOutrunTheWrites_soThatAConsumerCatchesUp() {
+    pace.noteWriteRate(80L * READ_BYTES);
+
+    assertThat(readsInASecondBeside(1 << 20, 40)).isBetween(95, 110);
+  }
+
+  @Test
+  void readsRegainTheirSpeed_withinASecondOfQuickFlushes() {
+    readsInASecondBeside(1 << 20, 40);
+
+    assertThat(readsInASecondBeside(1 << 20, 2)).isEqualTo(1_000 / READ_MILLIS);
+  }
+
+  @Test
+  void readsWaitForBusyReaders_upToALimit() {
+    readers.room(0);
+    addReads(LogDirectory.RECOMMENDED_WAITING_READS);
+    assertThatThrownBy(() -> addReads(1)).isInstanceOf(RejectedExecutionException.class);
+
+    readers.room(1);
+    clock.advanceMillis(20);
+    ManualLoop.runAll(timers, readers);
+
+    assertThat(done).hasSize(LogDirectory.RECOMMENDED_WAITING_READS).isSorted();
+    assertThat(queue.size()).isZero();
+  }
+
+  /** Counts the reads of the third second, when the pace has settled. */
+  private int readsInASecondBeside(int flushBytes, int flushMillis) {
+    addReads(1_000 - queue.size());
+    readBeside(flushBytes, flushMillis, 2);
+    done.clear();
+    readBeside(flushBytes, flushMillis, 1);
+    return done.size();
+  }
+
+  private void readBeside(int flushBytes, int flushMillis, int seconds) {
+    long flushNanos = TimeUnit.MILLISECONDS.toNanos(flushMillis);
+    long flushEnd = clock.monotonicNanos();
+    long end = flushEnd + TimeUnit.SECONDS.toNanos(seconds);
+    while (clock.monotonicNanos() < end) {
+      for (; flushEnd <= clock.monotonicNanos(); flushEnd += flushNanos) {
+        pace.noteFlush(flushBytes, flushNanos, flushEnd);
+      }
+      timers.run();
+      if (!readers.runOne()) {
+        clock.advanceMillis(1);
+      }
+    }
+  }
+
+  private void addReads(int count) {
+    for (int i = 0; i < count; i++) {
+      int number = i;
+      queue.add(
+          () -> {
+            clock.advanceMillis(READ_MILLIS);
+            done.add(number);
+            return READ_BYTES;
+          });
+    }
+  }
+}
