@@ -49,10 +49,12 @@ public final class Journal implements Closeable {
   /** For more bytes, the second copy costs more than a flush of the segment. */
   public static final int MAX_ENTRY_BYTES = 128 << 10;
 
-  /** The size at which a file with few logs is emptied, if the limit allows that much. */
+  /** The size at which a file with {@link #MANY_LOGS} is emptied, if the limit allows that much. */
   private static final long MIN_SWITCH_BYTES = 32 << 20;
 
   private static final long SWITCH_BYTES_PER_LOG = 256 << 10;
+  private static final int FEW_LOGS = 8;
+  private static final int MANY_LOGS = 32;
 
   /**
    * The creation of a log, or bytes that were appended to a segment. All bytes before them are
@@ -375,6 +377,15 @@ public final class Journal implements Closeable {
         SWITCH_BYTES_PER_LOG * halves.getFirst().writes.size());
   }
 
+  /**
+   * A file with few logs is emptied early. That takes few flushes, and commits queue behind a
+   * smaller burst of writes.
+   */
+  private boolean isDue() {
+    int logs = Math.max(FEW_LOGS, Math.min(MANY_LOGS, halves.getFirst().writes.size()));
+    return hasReached(switchBytes() / MANY_LOGS * logs);
+  }
+
   private void writeFrame() throws IOException {
     if (!JournalFile.isEmpty(frame)) {
       halves.getFirst().file.append(frame);
@@ -383,10 +394,7 @@ public final class Journal implements Closeable {
   }
 
   private void switchIfDue() throws IOException {
-    if ((hasReached(switchBytes()) || filesToErase > 0)
-        && !emptying
-        && !suspended
-        && fileBytes > 0) {
+    if ((isDue() || filesToErase > 0) && !emptying && !suspended && fileBytes > 0) {
       writeFrame(); // its writes are registered with the current file
       emptying = true;
       Half full = halves.removeFirst();
