@@ -12,6 +12,8 @@
   <name>Millrace :: benchmarks</name>
 
   <properties>
+    <!-- A second JVM would cost more than these few tests. -->
+    <forkCount>1</forkCount>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

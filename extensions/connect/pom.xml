@@ -11,6 +11,8 @@
   <name>Millrace :: connect</name>
 
   <properties>
+    <!-- A second JVM would cost more than these few tests. -->
+    <forkCount>1</forkCount>
     <!-- The same as ConnectDirectory.RUNTIME_VERSION. -->
     <connect.version>4.3.1</connect.version>
     <mima.version>2.4.48</mima.version>

@@ -11,6 +11,8 @@
   <name>Millrace :: s3</name>
 
   <properties>
+    <!-- A second JVM would cost more than these few tests. -->
+    <forkCount>1</forkCount>
     <aws.version>2.61.7</aws.version>
   </properties>
 

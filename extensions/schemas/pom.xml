@@ -11,6 +11,11 @@
   <name>Millrace :: schemas</name>
   <description>Avro, Protobuf and JSON Schema: a client for schema registries, and serializers.</description>
 
+  <properties>
+    <!-- A second JVM would cost more than these few tests. -->
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <!-- A program brings the client that it prefers, plain or shaded. -->
     <dependency>

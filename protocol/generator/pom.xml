@@ -10,6 +10,11 @@
   <artifactId>millrace-protocol-generator</artifactId>
   <name>Millrace :: protocol :: generator</name>
 
+  <properties>
+    <!-- A second JVM would cost more than these few tests. -->
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -16,7 +16,6 @@ import io.millrace.replication.ReadResult;
 import io.millrace.replication.ReplicatedPartition;
 import io.millrace.replication.delayed.DelayedFetch;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,12 +91,11 @@ final class FetchService {
   }
 
   private static byte[] encode(FetchResponse response) {
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
+    WireWriter out = new WireWriter(SimulatedEndpoint.UNTRACKED);
     response.write(out, SimulatedEndpoint.VERSION);
     response.release();
     // The frame has its length in front; pieces may be regions of files.
-    byte[] framed =
-        SimulatedEndpoint.bytesOf(out.finish().toBuffer(UnpooledByteBufAllocator.DEFAULT));
+    byte[] framed = SimulatedEndpoint.bytesOf(out.finish().toBuffer(SimulatedEndpoint.UNTRACKED));
     byte[] bare = new byte[framed.length - Integer.BYTES];
     System.arraycopy(framed, Integer.BYTES, bare, 0, bare.length);
     return bare;

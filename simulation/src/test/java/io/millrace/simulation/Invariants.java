@@ -11,7 +11,6 @@ import io.millrace.protocol.record.Records;
 import io.millrace.replication.ReplicatedPartition;
 import io.millrace.replication.RoleSnapshot;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -376,11 +375,10 @@ final class Invariants {
 
   /** A copy, from memory or from a file; releases the original. */
   static MemoryRecords inMemory(Records records) {
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
+    WireWriter out = new WireWriter(SimulatedEndpoint.UNTRACKED);
     Records.write(out, records, false, false);
     records.release();
-    byte[] framed =
-        SimulatedEndpoint.bytesOf(out.finish().toBuffer(UnpooledByteBufAllocator.DEFAULT));
+    byte[] framed = SimulatedEndpoint.bytesOf(out.finish().toBuffer(SimulatedEndpoint.UNTRACKED));
     return MemoryRecords.wrap(Unpooled.wrappedBuffer(framed, 8, framed.length - 8));
   }
 

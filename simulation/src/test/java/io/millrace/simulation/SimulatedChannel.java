@@ -13,7 +13,6 @@ import io.millrace.server.network.RequestContext;
 import io.millrace.server.peer.Brokers;
 import io.millrace.simulation.SimulatedCoordinators.Server;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -158,7 +157,7 @@ final class SimulatedChannel implements Brokers.Channel {
 
   /** Releases the message. */
   private static byte[] encode(Message message, short version) {
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
+    WireWriter out = new WireWriter(SimulatedEndpoint.UNTRACKED);
     message.write(out, version);
     byte[] bytes = SimulatedEndpoint.bytesOf(out.finishBare());
     message.release();

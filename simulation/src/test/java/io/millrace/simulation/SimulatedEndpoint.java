@@ -6,6 +6,7 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.replication.follower.LeaderEndpoint;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** A follower's connection to a leader: real bytes over the simulated network. */
 final class SimulatedEndpoint implements LeaderEndpoint {
+
+  /** For buffers that are copied and released at once, which need no stack trace for leaks. */
+  static final ByteBufAllocator UNTRACKED =
+      new UnpooledByteBufAllocator(/* preferDirect= */ false, /* disableLeakDetector= */ true);
 
   static final short VERSION = 18; // the first with the follower's high watermark
 
@@ -43,7 +48,7 @@ final class SimulatedEndpoint implements LeaderEndpoint {
         idle.isEmpty() ? network.connect(from, leader.id) : idle.remove(0);
     busy.add(used);
     inFlight.put(request, used);
-    WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
+    WireWriter out = new WireWriter(UNTRACKED);
     request.write(out, VERSION);
     byte[] bytes = bytesOf(out.finishBare());
     return used.send(() -> FetchService.handle(network, used, leader, session, bytes))
