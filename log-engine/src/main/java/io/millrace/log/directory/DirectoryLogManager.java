@@ -882,6 +882,7 @@ public final class DirectoryLogManager implements LogManager {
     return saturated;
   }
 
+  @Internal
   @Override
   public long waitingPacedReads() {
     long reads = 0;

@@ -15,6 +15,7 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.partition.PacedRead;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskFullException;
@@ -38,7 +39,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -294,7 +294,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   }
 
   @Override
-  public void readPaced(IntSupplier read) {
+  public void readPaced(PacedRead read) {
     pacedReads.add(read);
   }
 

@@ -12,7 +12,7 @@ final class ReadPace {
   /** A producer whose records make smaller passes than this keeps up, even with slow flushes. */
   private static final int LARGE_PASS_BYTES = 64 << 10;
 
-  /** The pace settles where slow flushes take the inverse of this share of the time. */
+  /** With this factor, the pace settles where slow flushes take a tenth of the time. */
   private static final int RECOVERY_PER_SLOW_FLUSH = 10;
 
   /** The time from the slowest pace to none, once the flushes are quick. */
@@ -46,7 +46,8 @@ final class ReadPace {
   void noteRead(int bytes, long tookNanos) {
     if (bytes > 0) {
       double atWriteRate = 1e9 * bytes / (MIN_READS_PER_WRITE * writtenBytesPerSecond);
-      longestIntervalNanos = (long) Math.min(atWriteRate, MAX_INTERVAL_IN_READS * tookNanos);
+      longestIntervalNanos =
+          (long) Math.min(atWriteRate, (double) MAX_INTERVAL_IN_READS * tookNanos);
     }
   }
 

@@ -2,21 +2,23 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
-import io.millrace.log.LogDirectory;
+import io.millrace.log.partition.PacedRead;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 
 /**
  * Starts the disk reads of consumers in order, at the intervals that {@link ReadPace} sets. Only
  * one of them at a time waits for a reader thread, so other reads overtake this queue. Any thread.
  */
 final class ReadQueue {
+  static final int CAPACITY = 16_384;
+
   /** A long wait is split, because the interval may become shorter meanwhile. */
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Executor readers;
   private final EventLoop timers;
@@ -24,7 +26,7 @@ final class ReadQueue {
   private final ReadPace pace;
 
   /** While this queue has reads, exactly one task or timer is on its way to start the first. */
-  private final Queue<IntSupplier> waiting = new ArrayDeque<>();
+  private final Queue<PacedRead> waiting = new ArrayDeque<>();
 
   private long lastStartNanos;
 
@@ -36,21 +38,18 @@ final class ReadQueue {
     this.lastStartNanos = clock.monotonicNanos();
   }
 
-  /**
-   * @param read returns how many bytes it has read
-   * @throws RejectedExecutionException if too many reads wait
-   */
-  void add(IntSupplier read) {
-    boolean isFirst;
+  void add(PacedRead read) {
+    int ahead;
     synchronized (this) {
-      if (waiting.size() >= LogDirectory.RECOMMENDED_WAITING_READS) {
-        throw new RejectedExecutionException(waiting.size() + " reads already wait for the disk");
+      ahead = waiting.size();
+      if (ahead < CAPACITY) {
+        waiting.add(read);
       }
-      isFirst = waiting.isEmpty();
-      waiting.add(read);
     }
-    if (isFirst) {
-      askForReader();
+    if (ahead == 0) {
+      askForReader(0);
+    } else if (ahead == CAPACITY) {
+      read.refuse(new RejectedExecutionException(CAPACITY + " reads already wait for the disk"));
     }
   }
 
@@ -58,32 +57,46 @@ final class ReadQueue {
     return waiting.size();
   }
 
-  private void askForReader() {
+  private void askForReader(long afterNanos) {
     try {
-      readers.execute(this::runFirst);
-    } catch (RejectedExecutionException busy) {
-      timers.schedule(this::askForReader, RETRY_NANOS);
+      if (afterNanos > 0) {
+        timers.schedule(() -> askForReader(0), Math.min(afterNanos, MAX_WAIT_NANOS));
+      } else {
+        readers.execute(this::runFirst);
+      }
+    } catch (RejectedExecutionException overloaded) {
+      takeAll().forEach(read -> read.refuse(overloaded));
     }
+  }
+
+  private synchronized List<PacedRead> takeAll() {
+    List<PacedRead> all = List.copyOf(waiting);
+    waiting.clear();
+    return all;
   }
 
   private void runFirst() {
     long now = clock.monotonicNanos();
-    IntSupplier read;
+    PacedRead due = null;
+    long waitNanos;
     boolean hasMore;
     synchronized (this) {
-      long waitNanos = pace.intervalNanos(now) - Math.max(0, now - lastStartNanos);
-      if (waitNanos > 0) {
-        timers.schedule(this::askForReader, Math.min(waitNanos, RETRY_NANOS));
-        return;
+      while (!waiting.isEmpty() && waiting.element().isObsolete()) {
+        waiting.remove();
       }
-      lastStartNanos = now;
-      read = waiting.remove();
+      waitNanos = pace.intervalNanos(now) - Math.max(0, now - lastStartNanos);
+      if (waitNanos <= 0 && !waiting.isEmpty()) {
+        due = waiting.remove();
+        lastStartNanos = now;
+      }
       hasMore = !waiting.isEmpty();
     }
     if (hasMore) {
-      askForReader();
+      askForReader(waitNanos);
     }
-    int bytes = read.getAsInt();
-    pace.noteRead(bytes, clock.monotonicNanos() - now);
+    if (due != null) {
+      int bytes = due.run();
+      pace.noteRead(bytes, clock.monotonicNanos() - now);
+    }
   }
 }

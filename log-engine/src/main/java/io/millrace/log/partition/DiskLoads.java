@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +27,10 @@ final class DiskLoads {
     LogRead load(long fromOffset, int maxBytes);
   }
 
-  private static final class Load {
+  private final class Load implements PacedRead {
+    final long fromOffset;
     final int maxBytes;
     final CompletableFuture<Void> done = new CompletableFuture<>();
-    final AtomicBoolean hasBegun = new AtomicBoolean();
-    volatile boolean isUrgent;
     volatile long freshUntilNanos;
 
     /** One past the last offset whose batch was checked. */
@@ -40,13 +38,66 @@ final class DiskLoads {
 
     volatile LogRead.@Nullable Failed failure;
 
-    Load(int maxBytes) {
+    /** Set by whoever runs or refuses this load, which can be in both queues. */
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+
+    private volatile boolean isUrgent;
+
+    Load(long fromOffset, int maxBytes) {
+      this.fromOffset = fromOffset;
       this.maxBytes = maxBytes;
+    }
+
+    void runSoon() {
+      if (!isObsolete()) {
+        isUrgent = true;
+        try {
+          readers.execute(this::run);
+        } catch (RejectedExecutionException e) {
+          isUrgent = false;
+          refuse(e);
+        }
+      }
+    }
+
+    @Override
+    public boolean isObsolete() {
+      return isUrgent || isTaken.get();
+    }
+
+    @Override
+    public int run() {
+      if (isTaken.getAndSet(true)) {
+        return 0;
+      }
+      try {
+        LogRead read = loader.load(fromOffset, maxBytes);
+        failure = read instanceof LogRead.Failed failed ? failed : null;
+        checkedTo = read instanceof LogRead.Data data ? data.nextOffset() : -1;
+        freshUntilNanos = clock.monotonicNanos() + PartitionLog.LOADED_NANOS;
+        done.complete(null);
+        return read.asRecords().sizeInBytes();
+      } catch (RuntimeException | Error e) {
+        fail(e);
+        return 0;
+      }
+    }
+
+    @Override
+    public void refuse(RejectedExecutionException cause) {
+      if (!isUrgent && !isTaken.getAndSet(true)) {
+        fail(cause);
+      }
+    }
+
+    private void fail(Throwable cause) {
+      byOffset.remove(fromOffset, this);
+      done.completeExceptionally(cause);
     }
   }
 
   private final Executor readers;
-  private final Consumer<IntSupplier> pacedReaders;
+  private final Consumer<PacedRead> pacedReaders;
   private final Clock clock;
   private final Loader loader;
   private final ConcurrentHashMap<Long, Load> byOffset = new ConcurrentHashMap<>();
@@ -54,7 +105,7 @@ final class DiskLoads {
   /** Grows with the number of recent loads, so that not every new load triggers a sweep. */
   private volatile int sweepAbove = SWEEP_ABOVE;
 
-  DiskLoads(Executor readers, Consumer<IntSupplier> pacedReaders, Clock clock, Loader loader) {
+  DiskLoads(Executor readers, Consumer<PacedRead> pacedReaders, Clock clock, Loader loader) {
     this.readers = readers;
     this.pacedReaders = pacedReaders;
     this.clock = clock;
@@ -78,69 +129,33 @@ final class DiskLoads {
    * disk.
    */
   CompletableFuture<Void> load(long fromOffset, int maxBytes) {
-    return load(fromOffset, maxBytes, /* isUrgent= */ true);
+    Load load = joinOrAdd(fromOffset, maxBytes, added -> {});
+    load.runSoon();
+    return load.done;
   }
 
-  /** Like {@link #load}, but the load waits for its turn unless an urgent one joins it. */
+  /** Like {@link #load}, but the load yields to flushes until an urgent one joins it. */
   CompletableFuture<Void> loadPaced(long fromOffset, int maxBytes) {
-    return load(fromOffset, maxBytes, /* isUrgent= */ false);
+    return joinOrAdd(fromOffset, maxBytes, pacedReaders).done;
   }
 
-  private CompletableFuture<Void> load(long fromOffset, int maxBytes, boolean isUrgent) {
+  private Load joinOrAdd(long fromOffset, int maxBytes, Consumer<PacedRead> whenAdded) {
     Load known = byOffset.get(fromOffset);
     if (known != null && known.maxBytes >= maxBytes && !isStale(known)) {
-      if (isUrgent && !known.isUrgent && !known.hasBegun.get()) {
-        submit(fromOffset, known, isUrgent);
-      }
-      return known.done;
+      return known;
     }
     if (byOffset.size() > sweepAbove) {
       byOffset.values().removeIf(this::isStale);
       sweepAbove = Math.max(SWEEP_ABOVE, 2 * byOffset.size());
     }
-    Load load = new Load(maxBytes);
+    Load load = new Load(fromOffset, maxBytes);
     byOffset.put(fromOffset, load);
-    submit(fromOffset, load, isUrgent);
-    return load.done;
-  }
-
-  private void submit(long fromOffset, Load load, boolean isUrgent) {
-    try {
-      if (isUrgent) {
-        load.isUrgent = true;
-        readers.execute(() -> run(fromOffset, load));
-      } else {
-        pacedReaders.accept(() -> run(fromOffset, load));
-      }
-    } catch (RejectedExecutionException e) {
-      if (load.hasBegun.compareAndSet(false, true)) {
-        byOffset.remove(fromOffset, load);
-        load.done.completeExceptionally(e);
-      }
-    }
+    whenAdded.accept(load);
+    return load;
   }
 
   private boolean isStale(Load load) {
     return load.done.isDone() && clock.monotonicNanos() - load.freshUntilNanos > 0;
-  }
-
-  /** Returns how many bytes it has loaded. */
-  private int run(long fromOffset, Load load) {
-    if (!load.hasBegun.compareAndSet(false, true)) {
-      return 0;
-    }
-    try {
-      LogRead read = loader.load(fromOffset, load.maxBytes);
-      load.failure = read instanceof LogRead.Failed failed ? failed : null;
-      load.checkedTo = read instanceof LogRead.Data data ? data.nextOffset() : -1;
-      load.freshUntilNanos = clock.monotonicNanos() + PartitionLog.LOADED_NANOS;
-      load.done.complete(null);
-      return read.asRecords().sizeInBytes();
-    } catch (RuntimeException | Error e) {
-      byOffset.remove(fromOffset, load);
-      load.done.completeExceptionally(e);
-      return 0;
-    }
   }
 
   /** Why the last load from an offset failed, so that it is not repeated; or null. */

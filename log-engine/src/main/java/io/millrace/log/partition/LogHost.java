@@ -11,8 +11,8 @@ import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 
 /** Services of a directory for its logs. Called on the append loop. */
 public interface LogHost {
@@ -60,15 +60,14 @@ public interface LogHost {
   /** Where reads for clients wait for the disk. */
   Executor readers();
 
-  /**
-   * Runs a read on the {@link #readers} when the flushes leave room for it. Any thread.
-   *
-   * @param read returns how many bytes it has read
-   * @throws java.util.concurrent.RejectedExecutionException if too many reads wait
-   */
+  /** Runs a read on the {@link #readers} when the flushes leave room for it. Any thread. */
   @Internal
-  default void readPaced(IntSupplier read) {
-    readers().execute(read::getAsInt);
+  default void readPaced(PacedRead read) {
+    try {
+      readers().execute(read::run);
+    } catch (RejectedExecutionException e) {
+      read.refuse(e);
+    }
   }
 
   /** Where a reader reserves the records that it copies to the heap. Any thread. */

@@ -1,11 +1,10 @@
 package io.millrace.log.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
-import io.millrace.log.LogDirectory;
+import io.millrace.log.partition.PacedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,6 +21,7 @@ final class ReadQueueTest {
   private final ReadPace pace = new ReadPace(clock.monotonicNanos());
   private final ReadQueue queue = new ReadQueue(readers, timers, clock, pace);
   private final List<Integer> done = new ArrayList<>();
+  private final List<Integer> refused = new ArrayList<>();
 
   @Test
   void quickFlushes_delayNoRead() {
@@ -53,17 +53,38 @@ final class ReadQueueTest {
   }
 
   @Test
-  void readsWaitForBusyReaders_upToALimit() {
+  void obsoleteReads_takeNoTurnFromTheOthers() {
+    for (int i = 0; i < 5_000; i++) {
+      queue.add(new Read(i, /* isObsolete= */ i % 10 != 0));
+    }
+
+    readBeside(1 << 20, 40, 2);
+
+    assertThat(done).hasSizeGreaterThan(95).allMatch(number -> number % 10 == 0);
+  }
+
+  @Test
+  void readsBeyondTheCapacity_areRefused_andTheOthersRunInOrder() {
+    addReads(ReadQueue.CAPACITY + 1);
+    readers.run();
+
+    assertThat(refused).containsExactly(ReadQueue.CAPACITY);
+    assertThat(done).hasSize(ReadQueue.CAPACITY).isSorted();
+  }
+
+  @Test
+  void overloadedReaders_refuseTheWaitingReads_andTakeLaterOnes() {
+    addReads(3);
     readers.room(0);
-    addReads(LogDirectory.RECOMMENDED_WAITING_READS);
-    assertThatThrownBy(() -> addReads(1)).isInstanceOf(RejectedExecutionException.class);
+    readers.run();
+    assertThat(done).containsExactly(0);
+    assertThat(refused).containsExactly(1, 2);
 
     readers.room(1);
-    clock.advanceMillis(20);
-    ManualLoop.runAll(timers, readers);
+    addReads(1);
+    readers.run();
 
-    assertThat(done).hasSize(LogDirectory.RECOMMENDED_WAITING_READS).isSorted();
-    assertThat(queue.size()).isZero();
+    assertThat(done).containsExactly(0, 0);
   }
 
   /** Counts the reads of the third second, when the pace has settled. */
@@ -92,13 +113,34 @@ final class ReadQueueTest {
 
   private void addReads(int count) {
     for (int i = 0; i < count; i++) {
-      int number = i;
-      queue.add(
-          () -> {
-            clock.advanceMillis(READ_MILLIS);
-            done.add(number);
-            return READ_BYTES;
-          });
+      queue.add(new Read(i, /* isObsolete= */ false));
+    }
+  }
+
+  private final class Read implements PacedRead {
+    private final int number;
+    private final boolean isObsolete;
+
+    Read(int number, boolean isObsolete) {
+      this.number = number;
+      this.isObsolete = isObsolete;
+    }
+
+    @Override
+    public boolean isObsolete() {
+      return isObsolete;
+    }
+
+    @Override
+    public int run() {
+      clock.advanceMillis(READ_MILLIS);
+      done.add(number);
+      return READ_BYTES;
+    }
+
+    @Override
+    public void refuse(RejectedExecutionException cause) {
+      refused.add(number);
     }
   }
 }

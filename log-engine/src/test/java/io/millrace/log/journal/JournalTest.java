@@ -1,15 +1,22 @@
 package io.millrace.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.log.storage.DiskWork;
+import io.millrace.log.storage.FileLogStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalTest {
   @Test
@@ -28,5 +35,36 @@ class JournalTest {
     }
 
     assertThat(created).containsExactly(new TopicPartitionId(new Uuid(1, 2), "orders", 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 8", "8, 8", "16, 16", "100, 32", "200, 50"})
+  void fileWithFewerLogs_isEmptiedEarlier(int logs, double mebibytes, @TempDir Path directory)
+      throws IOException {
+    List<DiskWork> emptyings = new ArrayList<>();
+    int writes = 0;
+
+    try (Journal journal = new Journal(FileLogStorage.at(directory), 256 << 20, emptyings::add)) {
+      journal.open(false, id -> {});
+      for (; emptyings.isEmpty(); writes++) {
+        var entry = new JournalEntry("orders-" + writes % logs, 0, 0, Journal.MAX_ENTRY_BYTES);
+        assertThat(journal.tryAdd(new Zeros(entry))).isTrue();
+        journal.commit();
+      }
+    }
+
+    assertThat((double) writes * Journal.MAX_ENTRY_BYTES / (1 << 20))
+        .isCloseTo(mebibytes, withinPercentage(5));
+  }
+
+  private record Zeros(JournalEntry entry) implements Journal.Write {
+    @Override
+    public boolean copyTo(ByteBuffer frame) {
+      frame.put(new byte[entry.size()]);
+      return true;
+    }
+
+    @Override
+    public void flush() {}
   }
 }

@@ -10,7 +10,6 @@ import io.millrace.protocol.record.MemoryRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 final class DiskLoadsTest {
@@ -18,7 +17,7 @@ final class DiskLoadsTest {
   private final ManualClock clock = new ManualClock(0);
   private final ManualLoop readers = new ManualLoop("readers", clock);
   private final List<Long> read = new ArrayList<>();
-  private final List<IntSupplier> paced = new ArrayList<>();
+  private final List<PacedRead> paced = new ArrayList<>();
   private LogRead answer = new LogRead.Data(MemoryRecords.EMPTY, 0);
   private final DiskLoads loads =
       new DiskLoads(
@@ -86,7 +85,8 @@ final class DiskLoadsTest {
 
     assertThat(ofFollower).isCompleted();
     assertThat(ofConsumer).isCompleted();
-    paced.forEach(IntSupplier::getAsInt);
+    assertThat(paced.get(0).isObsolete()).isTrue();
+    assertThat(paced.get(0).run()).isZero();
     assertThat(read).containsExactly(7L);
   }
 

@@ -137,6 +137,12 @@ final class FetchAttempt {
   private boolean awaitedDisks;
 
   /**
+   * Whether the loads yield to producers. A follower's partition would lack a copy for longer, and
+   * a client that seldom fetches would miss its loaded records.
+   */
+  private final boolean isPaced;
+
+  /**
    * @param wishes the partitions to read if there is no session
    */
   FetchAttempt(
@@ -160,6 +166,7 @@ final class FetchAttempt {
     this.clock = clock;
     this.memory = reads.expressLease();
     this.lastReadNanos = context.peer().fetchEndedNanos();
+    this.isPaced = replicaId < 0 && !isLate(clock.monotonicNanos());
     this.isolation =
         replicaId >= 0
             ? ReadIsolation.LOG_END
@@ -227,10 +234,13 @@ final class FetchAttempt {
    */
   private boolean mustAwaitDisks() {
     long now = clock.monotonicNanos();
-    boolean late =
-        lastReadNanos != Peer.NEVER && now - lastReadNanos > PartitionLog.LOADED_NANOS / 2;
+    boolean late = isLate(now);
     lastReadNanos = now;
     return late && !awaitedDisks && !loading.isEmpty();
+  }
+
+  private boolean isLate(long nowNanos) {
+    return lastReadNanos != Peer.NEVER && nowNanos - lastReadNanos > PartitionLog.LOADED_NANOS / 2;
   }
 
   /** A follower that wants to add partitions ends the wait by sending another request. */
@@ -459,14 +469,11 @@ final class FetchAttempt {
     if (loading.isEmpty()) {
       loading = new HashMap<>();
     }
-    // A follower does not yield to producers, because its partition lacks a copy meanwhile.
     loading
         .computeIfAbsent(
             remote ? partition : partition.log().appendLoop(), source -> new ArrayList<>())
         .add(
-            replicaId >= 0
-                ? partition.load(offset, bytes)
-                : partition.records().loadPaced(offset, bytes));
+            isPaced ? partition.records().loadPaced(offset, bytes) : partition.load(offset, bytes));
   }
 
   private ReadRequest readRequest(FetchWish wish, int limit, boolean minOneBatch) {

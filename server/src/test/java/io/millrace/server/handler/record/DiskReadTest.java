@@ -256,7 +256,7 @@ class DiskReadTest {
 
     slowDisk.room(Integer.MAX_VALUE);
     answer = fetch(OLD);
-    ManualLoop.runAll(append, slowDisk, connection);
+    ManualLoop.runAll(slowDisk, connection);
     assertThat(values(answer)).containsExactly("a", "b");
   }
 
