@@ -21,7 +21,10 @@ final class StallProbe {
     this.ageNanos = ageNanos;
   }
 
-  /** If the queue is full, the wait begins all the same, and the next call tries again. */
+  /**
+   * Returns how long probes have waited for the loop. If the loop's queue is full, the wait still
+   * counts, and the next call queues the probe.
+   */
   synchronized long stuckNanos() {
     if (since == NOT_WAITING) {
       since = ageNanos.getAsLong();

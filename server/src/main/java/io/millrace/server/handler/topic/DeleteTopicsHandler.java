@@ -39,7 +39,7 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
   /** One controller write has room for them, and for what is kept to undelete them. */
   private static final int PARTITIONS_AT_ONCE = 2_000;
 
-  /** Configs of this size take as much of a write as a partition may. */
+  /** In a write of metadata, this many bytes of a topic's configs count as one partition. */
   private static final int CONFIG_BYTES_PER_PARTITION = 300;
 
   private final MetadataClient metadata;

@@ -50,7 +50,7 @@ final class BufferedRecords {
     return true;
   }
 
-  /** In how many clients a record is overdue. */
+  /** Returns how many members hold an overdue copy of the record at this offset. */
   long overdueCopies(long offset) {
     return byMember.values().stream().filter(buffer -> buffer.overdue.containsKey(offset)).count();
   }
