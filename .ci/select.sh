@@ -29,7 +29,7 @@ find_base() {
 lint_base() {
   local linted
   linted=$(cat .ci/last-full-lint) || true
-  if is_earlier_commit "$linted" && ! changed_since "$linted" .ci/Lint.java &&
+  if is_earlier_commit "$linted" && ! changed_since "$linted" .ci/Lint.java .ci/lint &&
     [ -z "$(git diff --name-only -G'ErrorProne|errorprone|google-java-format' "$linted" -- pom.xml)" ]; then
     echo "$linted"
   fi
@@ -50,12 +50,12 @@ check_groups() {
 # history, so a second run of a commit runs the same tests.
 groups_to_leave_out() {
   local groups group paths turn
-  mapfile -t groups < <(awk '/^[a-z]/ { print $1 }' .ci/groups | uniq)
+  mapfile -t groups < <(awk '/^[a-z]/ && !seen[$1]++ { print $1 }' .ci/groups)
   turn=$(($(git rev-list --count HEAD) % ${#groups[@]}))
   for group in "${groups[@]}"; do
     mapfile -t paths < <(
       awk -v group="$group" '$1 == group { for (i = 2; i <= NF; i++) print $i }' .ci/groups
-      git grep --untracked -lF "@Tag(\"$group\")" -- '*IT.java'
+      git -c core.quotePath=false grep --untracked -lF "@Tag(\"$group\")" -- '*IT.java'
     )
     [ "$group" = "${groups[turn]}" ] || changed_since "$1" "${paths[@]}" || echo "$group"
   done
