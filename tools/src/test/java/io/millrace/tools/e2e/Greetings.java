@@ -30,7 +30,7 @@ public class Greetings {
             .autoCommit(false)
             .build()) {
       consumer.subscribe(List.of("greetings"));
-      for (var record : consumer.poll(Duration.ofSeconds(5))) {
+      for (var record : consumer.poll(Duration.ofSeconds(30))) {
         System.out.println(record.key() + ": " + record.value());
       }
       consumer.commitSync(); // not reached if the loop throws, so its records come again
