@@ -87,8 +87,10 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           limited("keyed", Flow.KEYED),
           limited("keyed-8", Flow.KEYED.with(Trait.EIGHT_PRODUCERS)),
           limited("keyed-no-flush", Flow.KEYED.with(Trait.NO_FLUSH)),
+          limited("keyed-flush", Flow.KEYED.with(Trait.FLUSH)),
           limited("bulk", Flow.BULK),
-          limited("replay", ColdRead.BUSY));
+          limited("replay", ColdRead.BUSY),
+          new Scenario("limited-replay-4m", 1, new OnLimitedDisk(ColdRead.BUSY, 4096)));
 
   public Scenario(String name, int nodes, Workload workload) {
     this(name, nodes, workload, null);

@@ -83,6 +83,13 @@ public final class Cluster implements AutoCloseable {
     return needs.contains(Needs.LIMITED_DISK) ? directory.resolve("disk-" + id) : directory;
   }
 
+  /** Sets how far the kernel reads ahead on the nodes' limited disks. */
+  public void setReadAhead(int kib) throws IOException {
+    for (LimitedDisk disk : limitedDisks) {
+      disk.setReadAhead(kib);
+    }
+  }
+
   /** The counters of the nodes' limited disks, or of the whole machine if the nodes have none. */
   public DiskCounters diskCounters() throws IOException {
     if (limitedDisks.isEmpty()) {

@@ -22,6 +22,10 @@ record LimitedDisk(Process script, String device) {
     return new LimitedDisk(script, device);
   }
 
+  void setReadAhead(int kib) throws IOException {
+    Files.writeString(Path.of("/sys/block", device, "queue/read_ahead_kb"), Integer.toString(kib));
+  }
+
   DiskCounters counters() throws IOException {
     // Reads, merged reads, sectors and milliseconds, and then the same fields for writes.
     String[] stat = Files.readString(Path.of("/sys/block", device, "stat")).strip().split(" +", -1);

@@ -1,5 +1,6 @@
 package io.millrace.bench.nodes;
 
+import io.millrace.bench.workload.Payload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
  */
 final class BulkLoad implements AutoCloseable {
   private static final byte[] KEY = {};
-  private static final byte[] VALUE = new byte[32 << 10];
+  private static final byte[] VALUE = Payload.of(32 << 10);
 
   private final KafkaProducer<byte[], byte[]> producer;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -40,6 +40,15 @@ public final class Comparison {
       return kind == Figure.Kind.RATE ? ratio().median() : 1 / ratio().median();
     }
 
+    /** The number of runs, of both sides, that this row makes void. */
+    long voidRuns() {
+      return kind == Figure.Kind.VOID ? allRuns().stream().filter(value -> value > 0).count() : 0;
+    }
+
+    private List<Double> allRuns() {
+      return Stream.concat(subject.stream(), baseline.stream()).toList();
+    }
+
     String cells() {
       return switch (kind) {
         case RATE, COST ->
@@ -52,8 +61,8 @@ public final class Comparison {
             Spread.rounded(Spread.of(subject).median())
                 + " / "
                 + Spread.rounded(Spread.of(baseline).median());
-        case MACHINE ->
-            Spread.of(Stream.concat(subject.stream(), baseline.stream()).toList()) + " | same |";
+        case MACHINE -> Spread.of(allRuns()) + " | same |";
+        case VOID -> "%s in %s of %s runs".formatted(figure, voidRuns(), allRuns().size());
       };
     }
   }
@@ -119,8 +128,9 @@ public final class Comparison {
     text.append("\n|").append("---|".repeat(4 + notes.size())).append('\n');
     String above = null;
     for (Row row : shown) {
-      if (row.kind() != Figure.Kind.NOTE) {
-        text.append("| %s | %s |".formatted(row.title(), row.cells()));
+      if (row.kind() != Figure.Kind.NOTE && row.kind() != Figure.Kind.VOID) {
+        String mark = isVoid(row.workload()) ? " (void)" : "";
+        text.append("| %s%s | %s |".formatted(row.title(), mark, row.cells()));
         for (String title : notes) {
           Row note = row.workload().equals(above) ? null : rows.get(row.workload() + ": " + title);
           text.append(
@@ -130,15 +140,23 @@ public final class Comparison {
         above = row.workload();
       }
     }
+    shown.stream()
+        .filter(row -> row.voidRuns() > 0)
+        .forEach(row -> text.append("\n%s is void: %s.\n".formatted(row.workload(), row.cells())));
     return text.toString();
+  }
+
+  private boolean isVoid(String workload) {
+    return rows.values().stream()
+        .anyMatch(row -> row.workload().equals(workload) && row.voidRuns() > 0);
   }
 
   /** Writes {@code results.md} and {@code results.svg}. */
   public void write(Path directory) throws IOException {
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("results.md"), table());
-    Files.writeString(
-        directory.resolve("results.svg"),
-        Chart.svg(subject, baseline, rows.values().stream().filter(Row::hasRatio).toList()));
+    List<Row> drawn =
+        rows.values().stream().filter(row -> row.hasRatio() && !isVoid(row.workload())).toList();
+    Files.writeString(directory.resolve("results.svg"), Chart.svg(subject, baseline, drawn));
   }
 }

@@ -13,7 +13,10 @@ public record Figure(String title, double value, Kind kind) {
     NOTE,
 
     /** Describes the machine, so the runs of both sides count together. */
-    MACHINE
+    MACHINE,
+
+    /** The title is a reason to distrust the workload's result, and 1 means that it applies. */
+    VOID
   }
 
   public static Figure rate(String title, double value) {
@@ -26,6 +29,10 @@ public record Figure(String title, double value, Kind kind) {
 
   public static Figure note(String title, double value) {
     return new Figure(title, value, Kind.NOTE);
+  }
+
+  public static Figure voidIf(boolean applies, String reason) {
+    return new Figure(reason, applies ? 1 : 0, Kind.VOID);
   }
 
   public static Figure machine(String title, double value) {

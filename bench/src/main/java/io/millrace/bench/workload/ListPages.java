@@ -78,7 +78,7 @@ public record ListPages(int topics) implements Workload {
             one ->
                 sent.add(
                     producer.send(
-                        new ProducerRecord<>(topic, one.partition(), null, new byte[1024]))));
+                        new ProducerRecord<>(topic, one.partition(), null, Payload.of(1024)))));
         admin
             .alterConsumerGroupOffsets(
                 topic, each(partitions, new OffsetAndMetadata(0, STREAMS_METADATA)))

@@ -70,7 +70,8 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
       List<Future<?>> sent = new ArrayList<>();
       for (TopicPartition one : partitions) {
         sent.add(
-            producer.send(new ProducerRecord<>(one.topic(), one.partition(), null, new byte[100])));
+            producer.send(
+                new ProducerRecord<>(one.topic(), one.partition(), null, Payload.of(100))));
       }
       for (Future<?> answer : sent) {
         answer.get();

@@ -12,6 +12,8 @@ import java.util.List;
 
 /** Measures the time, the brokers' CPU and the use of the machine from its creation. */
 final class Meter {
+  static final String IDLE_CPU = "idle CPU %";
+
   private final Cluster cluster;
   private final double cpuBefore;
   private final ThreadTimes threadsBefore;
@@ -62,7 +64,7 @@ final class Meter {
     double compiling = ThreadTimes.of(cluster.processes()).compilerShareSince(threadsBefore);
     List<Figure> all = new ArrayList<>(List.of(figures));
     all.add(Figure.note("compiler %", 100 * compiling));
-    all.add(Figure.note("idle CPU %", 100 * idle));
+    all.add(Figure.note(IDLE_CPU, 100 * idle));
     all.add(Figure.note("resident MB", cluster.residentMegabytes()));
     return all;
   }

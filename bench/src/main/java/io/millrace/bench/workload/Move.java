@@ -85,7 +85,7 @@ public enum Move implements Workload {
     // If Kafka refuses a first batch but takes the second, it refuses the first one for good.
     try (var sender = new Sender(cluster, Map.of())) {
       for (int partition = 0; partition < PARTITIONS; partition++) {
-        sender.send(new ProducerRecord<>(topic, partition, null, new byte[1]));
+        sender.send(new ProducerRecord<>(topic, partition, null, Payload.of(1)));
       }
       sender.flush();
     }

@@ -29,7 +29,7 @@ public final class SmallRequests implements Workload {
 
   private static long send(Cluster cluster, int partition, Meter meter, Duration length)
       throws Exception {
-    var record = new ProducerRecord<byte[], byte[]>(TOPIC, partition, null, new byte[100]);
+    var record = new ProducerRecord<byte[], byte[]>(TOPIC, partition, null, Payload.of(100));
     Deque<Future<?>> open = new ArrayDeque<>();
     long acknowledged = 0;
     try (var producer = cluster.clients().producer(Map.of("linger.ms", 0))) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SteadyLoad implements AutoCloseable {
   static final String TOPIC = "steady";
 
+  private final Payload payload = new Payload(1024);
   private final Histogram nanos = new SynchronizedHistogram(3);
   private final KafkaProducer<byte[], byte[]> producer;
   private final String topic;
@@ -64,7 +65,7 @@ final class SteadyLoad implements AutoCloseable {
   /** Returns when each partition has acknowledged another record. */
   void reachAllPartitions() throws InterruptedException, ExecutionException {
     for (int partition = 0; partition < partitions; partition++) {
-      producer.send(record(partition)).get();
+      producer.send(record(partition, partition)).get();
     }
   }
 
@@ -87,7 +88,7 @@ final class SteadyLoad implements AutoCloseable {
       long due = began + index * intervalNanos;
       parkUntil(due);
       producer.send(
-          record((int) (index % partitions)),
+          record((int) (index % partitions), index),
           (metadata, failure) -> {
             nanos.recordValue(System.nanoTime() - due);
             if (failure != null) {
@@ -103,8 +104,8 @@ final class SteadyLoad implements AutoCloseable {
     }
   }
 
-  private ProducerRecord<byte[], byte[]> record(int partition) {
-    return new ProducerRecord<>(topic, partition, null, new byte[1024]);
+  private ProducerRecord<byte[], byte[]> record(int partition, long index) {
+    return new ProducerRecord<>(topic, partition, null, payload.value(index));
   }
 
   @Override

@@ -10,6 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /** One producer commits transactions of ten records of 100 B in three partitions. */
 public final class Transactions implements Workload {
   private static final String TOPIC = "transactions";
+  private static final byte[] VALUE = Payload.of(100);
   private static final int PARTITIONS = 3;
 
   @Override
@@ -22,7 +23,7 @@ public final class Transactions implements Workload {
       for (; meter.isWithin(length); committed++) {
         producer.beginTransaction();
         for (int i = 0; i < 10; i++) {
-          producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, new byte[100]));
+          producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, VALUE));
         }
         producer.commitTransaction();
       }

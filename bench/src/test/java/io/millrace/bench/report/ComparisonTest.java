@@ -53,6 +53,22 @@ class ComparisonTest {
   }
 
   @Test
+  void oneVoidRun_marksItsWorkload_andKeepsItOutOfTheChart(@TempDir Path directory)
+      throws Exception {
+    List<Figure> calm = List.of(Figure.rate("MB/s", 1), Figure.voidIf(false, "no CPU was idle"));
+    List<Figure> busy = List.of(Figure.rate("MB/s", 1), Figure.voidIf(true, "no CPU was idle"));
+    results.add("good", calm, calm);
+    results.add("bad", calm, calm);
+    results.add("bad", calm, busy);
+    results.write(directory);
+
+    assertThat(results.table())
+        .contains("| good: MB/s |", "| bad: MB/s (void) |")
+        .endsWith("|\n\nbad is void: no CPU was idle in 1 of 4 runs.\n");
+    assertThat(directory.resolve("results.svg")).content().contains("good").doesNotContain("bad");
+  }
+
+  @Test
   void failedWorkload_isNamedInsteadOfItsRuns() {
     results.add("good", List.of(Figure.cost("ms", 1)), List.of(Figure.cost("ms", 1)));
     results.add("bad", List.of(Figure.cost("ms", 1)), List.of(Figure.cost("ms", 1)));
