@@ -4,11 +4,12 @@ package io.millrace.protocol.acl;
  * The name of a client in ACLs and logs, written like {@code User:alice}. Both parts are
  * case-sensitive.
  *
- * @param type {@code User} for every client that logs in
+ * @param type {@code User} for every client that logs in, {@code Group} for a group of users
  * @param name a SASL user, or a certificate's subject after the mapping rules were applied
  */
 public record Principal(String type, String name) implements Comparable<Principal> {
   public static final String USER_TYPE = "User";
+  public static final String GROUP_TYPE = "Group";
 
   /** A client that did not authenticate. */
   public static final Principal ANONYMOUS = user("ANONYMOUS");
@@ -18,6 +19,15 @@ public record Principal(String type, String name) implements Comparable<Principa
 
   public static Principal user(String name) {
     return new Principal(USER_TYPE, name);
+  }
+
+  /** A group of users, as an OAuth token names it. */
+  public static Principal group(String name) {
+    return new Principal(GROUP_TYPE, name);
+  }
+
+  public boolean isGroup() {
+    return type.equals(GROUP_TYPE);
   }
 
   /**

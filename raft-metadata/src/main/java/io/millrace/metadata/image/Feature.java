@@ -44,7 +44,13 @@ public enum Feature {
   /**
    * At level 1, topics can be a {@link Mirror}, and logs can have a batch that resets producers.
    */
-  LINKS("millrace.links", 0, 1, 0);
+  LINKS("millrace.links", 0, 1, 0),
+
+  /** At level 1, all nodes know a login's groups, and obey the ACLs for {@code Group:NAME}. */
+  USER_GROUPS("millrace.user.groups", 0, 1, 0),
+
+  /** At level 1, all brokers obey the topic configs that refuse records without a schema. */
+  SCHEMA_VALIDATION("millrace.schema.validation", 0, 1, 0);
 
   /**
    * Among the {@link #supported} names of a node that keeps the data of deleted topics. It has no

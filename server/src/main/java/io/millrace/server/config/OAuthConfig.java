@@ -1,9 +1,11 @@
 package io.millrace.server.config;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.protocol.sasl.JaasText;
 import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.server.identity.GroupsClaim;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param audiences a token must name one of them; empty for any
  * @param subjectClaim the claim that becomes the principal's name
  * @param tls the stores for an https: key set; null for the defaults of the JVM
+ * @param groupsClaim the claim that lists the user's groups
  */
 public record OAuthConfig(
     URL keySet,
@@ -29,7 +32,8 @@ public record OAuthConfig(
     List<String> audiences,
     String subjectClaim,
     int clockSkewSeconds,
-    @Nullable SecuritySettings tls) {
+    @Nullable SecuritySettings tls,
+    @Internal GroupsClaim groupsClaim) {
   private static final ConfigKey<String> KEY_SET =
       ConfigKey.text(
           "sasl.oauthbearer.jwks.endpoint.url",
@@ -62,6 +66,13 @@ public record OAuthConfig(
           "sub",
           "the name of a claim",
           "The claim that names the user.");
+  private static final ConfigKey<String> GROUPS =
+      ConfigKey.text(
+          "sasl.oauthbearer.groups.claim.name",
+          "",
+          "the name of a claim, with dots for a nested one, such as realm_access.roles",
+          "The claim that lists the user's groups, which ACLs and super.users name as Group:NAME."
+              + " If empty, logins have no groups.");
   private static final ConfigKey<Integer> SKEW =
       ConfigKey.integer(
           "sasl.oauthbearer.clock.skew.seconds",
@@ -81,6 +92,19 @@ public record OAuthConfig(
           false,
           "Accepts any aud claim if no audience is expected, also that of another service.");
 
+  /** Without groups. */
+  public OAuthConfig(
+      URL keySet,
+      long refreshMs,
+      String issuer,
+      List<String> audiences,
+      String subjectClaim,
+      int clockSkewSeconds,
+      @Nullable SecuritySettings tls) {
+    this(
+        keySet, refreshMs, issuer, audiences, subjectClaim, clockSkewSeconds, tls, GroupsClaim.OFF);
+  }
+
   /** With the TLS defaults of the JVM. */
   public OAuthConfig(
       URL keySet,
@@ -93,7 +117,8 @@ public record OAuthConfig(
   }
 
   static List<ConfigKey<?>> keys() {
-    return List.of(KEY_SET, REFRESH, ISSUER, AUDIENCE, SUBJECT, SKEW, ANY_ISSUER, ANY_AUDIENCE);
+    return List.of(
+        KEY_SET, REFRESH, ISSUER, AUDIENCE, SUBJECT, GROUPS, SKEW, ANY_ISSUER, ANY_AUDIENCE);
   }
 
   static OAuthConfig from(ConfigValues values, String listener, String jaas) {
@@ -111,7 +136,17 @@ public record OAuthConfig(
         values.get(AUDIENCE),
         values.get(SUBJECT),
         values.get(SKEW),
-        values.get(KEY_SET).startsWith("https:") ? tls(jaas, listener) : null);
+        values.get(KEY_SET).startsWith("https:") ? tls(jaas, listener) : null,
+        groupsClaim(values));
+  }
+
+  /** Other brokers take a JSONPath here. As a name, it would silently find no groups. */
+  private static GroupsClaim groupsClaim(ConfigValues values) {
+    String name = values.get(GROUPS);
+    if (name.startsWith("$.") || name.startsWith("$[")) {
+      throw ConfigValues.bad(GROUPS, name, GROUPS.allowed());
+    }
+    return new GroupsClaim(name);
   }
 
   /** As in Kafka, the JAAS options name the stores for the connection to the issuer. */

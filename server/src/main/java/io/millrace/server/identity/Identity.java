@@ -1,5 +1,6 @@
 package io.millrace.server.identity;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.tls.NodeRule;
 import java.net.InetAddress;
@@ -12,11 +13,23 @@ import java.net.InetAddress;
  * @param byToken whether it logged in with a delegation token; the principal is the token's owner
  * @param userRevision when its user was created in the metadata, or {@link #NOT_STORED}
  * @param nodeId the node of this cluster that its certificate names, or {@link #NO_NODE}
+ * @param groups the groups of this login
  */
 public record Identity(
-    Principal principal, InetAddress address, boolean byToken, long userRevision, int nodeId) {
+    Principal principal,
+    InetAddress address,
+    boolean byToken,
+    long userRevision,
+    int nodeId,
+    @Internal UserGroups groups) {
   public static final int NO_NODE = -1;
   public static final long NOT_STORED = -1;
+
+  /** An identity without groups. */
+  public Identity(
+      Principal principal, InetAddress address, boolean byToken, long userRevision, int nodeId) {
+    this(principal, address, byToken, userRevision, nodeId, UserGroups.NONE);
+  }
 
   public static Identity anonymous(InetAddress address) {
     return new Identity(Principal.ANONYMOUS, address, false, NOT_STORED, NO_NODE);
@@ -45,6 +58,12 @@ public record Identity(
         false,
         NOT_STORED,
         id);
+  }
+
+  /** The same client with these groups instead of its present ones. */
+  @Internal
+  public Identity inGroups(UserGroups others) {
+    return new Identity(principal, address, byToken, userRevision, nodeId, others);
   }
 
   public boolean isNode() {

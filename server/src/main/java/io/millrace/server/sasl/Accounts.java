@@ -10,6 +10,7 @@ import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramMechanism;
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.server.sasl.Exchange.Login;
 import java.util.List;
 import java.util.function.Supplier;
@@ -46,7 +47,8 @@ final class Accounts {
             false,
             created,
             Login.NEVER,
-            () -> credentials.get().hasUser(name, created));
+            () -> credentials.get().hasUser(name, created),
+            UserGroups.NONE);
     return choose(image.of(name), login, decoy("user " + name, mechanism));
   }
 
@@ -64,7 +66,8 @@ final class Accounts {
             true,
             Identity.NOT_STORED,
             token.expiryMs(),
-            () -> unexpired(id) != null),
+            () -> unexpired(id) != null,
+            UserGroups.NONE),
         decoy);
   }
 

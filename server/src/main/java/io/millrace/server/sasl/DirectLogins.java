@@ -127,7 +127,8 @@ public final class DirectLogins {
             clock.monotonicNanos() - began < limit
                 && clock.wallMillis() < login.expiryMs()
                 && login.exists().getAsBoolean()
-                && unchanged.getAsBoolean());
+                && unchanged.getAsBoolean(),
+        login.groups());
   }
 
   private ProvenUser audited(

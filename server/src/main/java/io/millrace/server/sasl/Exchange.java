@@ -3,6 +3,7 @@ package io.millrace.server.sasl;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +59,18 @@ interface Exchange {
       boolean byToken,
       long userRevision,
       long expiryMs,
-      BooleanSupplier exists) {
+      BooleanSupplier exists,
+      UserGroups groups) {
     static final long NEVER = Long.MAX_VALUE;
 
     /** A user that is not in the metadata. */
     static Login external(String user, long expiryMs) {
-      return new Login(Principal.user(user), false, Identity.NOT_STORED, expiryMs, () -> true);
+      return external(user, expiryMs, UserGroups.NONE);
+    }
+
+    static Login external(String user, long expiryMs, UserGroups groups) {
+      return new Login(
+          Principal.user(user), false, Identity.NOT_STORED, expiryMs, () -> true, groups);
     }
   }
 }

@@ -68,7 +68,8 @@ final class OAuthExchange implements Exchange {
     if (expiryMs <= clock.wallMillis()) { // accepted only because the clocks may differ
       expiryMs += TimeUnit.SECONDS.toMillis(config.clockSkewSeconds());
     }
-    return new Step("", Login.external(user, expiryMs));
+    return new Step(
+        "", Login.external(user, expiryMs, config.groupsClaim().groupsIn(claims.getClaims())));
   }
 
   private JWTClaimsSet verify(String token) {

@@ -1,7 +1,9 @@
 package io.millrace.server.sasl;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import java.net.InetAddress;
 import java.util.function.BooleanSupplier;
 
@@ -10,9 +12,17 @@ import java.util.function.BooleanSupplier;
  *
  * @param revision see {@link Identity#userRevision}
  * @param isValid false once the user is removed, the password is changed or the session is over
+ * @param groups the groups of this login. A copy of the login must keep them, or the user escapes
+ *     their denials
  */
-public record ProvenUser(Principal principal, long revision, BooleanSupplier isValid) {
+public record ProvenUser(
+    Principal principal, long revision, BooleanSupplier isValid, @Internal UserGroups groups) {
+  /** A user without groups. */
+  public ProvenUser(Principal principal, long revision, BooleanSupplier isValid) {
+    this(principal, revision, isValid, UserGroups.NONE);
+  }
+
   public Identity at(InetAddress address) {
-    return Identity.anonymous(address).asUser(principal, revision);
+    return Identity.anonymous(address).asUser(principal, revision).inGroups(groups);
   }
 }

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Anything else leads to FAILED, and the connection is closed after the answer.
  *
  * <p>Invariant: apart from the requests of a login, {@link #objectionTo} admits requests only while
- * a login is valid, and all logins of a connection prove the same identity.
+ * a login is valid, and all logins of a connection prove the same user. Each login replaces the
+ * groups.
  */
 @ConfinedTo("the connection's event loop")
 public final class SaslSession {
@@ -265,7 +266,7 @@ public final class SaslSession {
     if (proven.principal().equals(Principal.ANONYMOUS)) {
       return refuse(LoginFailure.refused("the user name is reserved"));
     }
-    if (login != null && !identity(login).equals(identity(proven))) {
+    if (login != null && !user(login).equals(user(proven))) {
       return refuse(
           LoginFailure.refused("re-authentication as a user other than " + login.principal()));
     }
@@ -289,6 +290,11 @@ public final class SaslSession {
   }
 
   private Identity identity(Login proven) {
+    return user(proven).inGroups(proven.groups());
+  }
+
+  /** What a re-authentication must not change. */
+  private Identity user(Login proven) {
     Identity client = Identity.anonymous(address);
     return proven.byToken()
         ? client.asTokenOf(proven.principal())
