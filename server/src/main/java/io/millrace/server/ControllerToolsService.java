@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.MetadataNode;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.DescribeQuorum;
@@ -70,6 +71,7 @@ final class ControllerToolsService implements NodeService {
             context.nodeId(),
             tools.sasl(),
             () -> client.image().credentials(),
+            () -> Feature.USER_GROUPS.level(client.image()) > 0,
             context.auditLog(),
             unpublished,
             context.clock());

@@ -55,6 +55,7 @@ final class FileSettingsCheck {
           "delete.topic.enable",
           "remote.storage.url",
           AUTHORIZER,
+          "sasl.oauthbearer.groups.claim.name",
           "allow.everyone.if.no.acl.found");
 
   private static final int BROKERS_ASKED = 3;

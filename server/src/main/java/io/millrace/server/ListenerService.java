@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.RequestMessage;
@@ -55,6 +56,7 @@ final class ListenerService implements NodeService {
             context.nodeId(),
             context.config().sasl(),
             () -> image.get().credentials(),
+            () -> Feature.USER_GROUPS.level(image.get()) > 0,
             context.auditLog(),
             context.metrics(),
             context.clock());

@@ -12,7 +12,25 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class UnmatchedAcls {
+  private static final int MAX_GROUP_LENGTH = 1_000;
+
   private UnmatchedAcls() {}
+
+  /** Why no login can have a group with this name; null if one can. */
+  public static @Nullable String problemOfGroup(String name) {
+    if (name.isBlank()) {
+      return "a group's name is empty";
+    }
+    if (name.equals("*")) {
+      return "* is not the name of a group";
+    }
+    return name.length() > MAX_GROUP_LENGTH
+        ? "a group's name has "
+            + name.length()
+            + " characters, and the limit is "
+            + MAX_GROUP_LENGTH
+        : null;
+  }
 
   /** Why the ACL matches no client; null if it can match one. */
   public static @Nullable String reason(Acl acl) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.PatternType;
@@ -144,7 +145,9 @@ public record AclsImage(
         size - 1);
   }
 
-  private PersistentMap<Principal, List<Acl>> byPrincipal(ResourcePattern pattern) {
+  /** The ACLs with exactly this pattern. The map is the same object until one of them changes. */
+  @Internal
+  public PersistentMap<Principal, List<Acl>> byPrincipal(ResourcePattern pattern) {
     return Objects.requireNonNullElse(byPattern.get(pattern), PersistentMap.empty());
   }
 }

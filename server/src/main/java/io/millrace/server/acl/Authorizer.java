@@ -1,6 +1,8 @@
 package io.millrace.server.acl;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.AclsImage;
+import io.millrace.metadata.image.PersistentMap;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.AclPermission;
@@ -11,13 +13,14 @@ import io.millrace.protocol.acl.ResourcePattern;
 import io.millrace.protocol.acl.ResourceType;
 import io.millrace.server.identity.Identity;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of Kafka's authorizer. The first that applies decides: a super user is allowed, an ACL
- * denies, an ACL allows, the resource has no ACLs and is open. Otherwise the client is refused.
- * Pure.
+ * denies, an ACL allows, the resource has no ACLs and is open. Otherwise the client is refused. The
+ * ACLs and {@code super.users} can name the client's user or any of its groups. Pure.
  *
  * @param superUsers {@code super.users}
  * @param openWithoutAcls {@code allow.everyone.if.no.acl.found}
@@ -47,7 +50,20 @@ public record Authorizer(Set<Principal> superUsers, boolean openWithoutAcls) {
 
   /** Whether no ACL applies to the client. That includes the nodes of the cluster. */
   public boolean isSuperUser(Identity who) {
-    return who.isNode() || superUsers.contains(who.principal());
+    return who.isNode() || superUsers.contains(who.principal()) || superGroupOf(who) != null;
+  }
+
+  /** A group of the client that is among the super users, or null. */
+  @Internal
+  public @Nullable Principal superGroupOf(Identity who) {
+    if (!who.groups().isEmpty()) {
+      for (Principal listed : superUsers) {
+        if (listed.isGroup() && who.groups().principals().contains(listed)) {
+          return listed;
+        }
+      }
+    }
+    return null;
   }
 
   public Decision decide(AclsImage acls, Identity who, AclOperation operation, Resource resource) {
@@ -63,10 +79,9 @@ public record Authorizer(Set<Principal> superUsers, boolean openWithoutAcls) {
   private static Decision decide(
       AclsImage acls, Identity who, AclOperation operation, List<ResourcePattern> patterns) {
     Acl allowing = null;
-    List<Principal> principals = List.of(who.principal(), Principal.EVERYONE);
     for (ResourcePattern pattern : patterns) {
-      for (Principal principal : principals) {
-        for (Acl acl : acls.get(pattern, principal)) {
+      for (List<Acl> applying : applyingTo(who, acls.byPrincipal(pattern))) {
+        for (Acl acl : applying) {
           if (!acl.covers(operation, who.address())) {
             continue;
           }
@@ -78,6 +93,15 @@ public record Authorizer(Set<Principal> superUsers, boolean openWithoutAcls) {
       }
     }
     return new Decision(allowing == null ? Reason.NO_ACL_ALLOWS : Reason.ALLOWED_BY_ACL, allowing);
+  }
+
+  /** The ACLs of one pattern for the user, for the user's groups, and for everyone. */
+  private static List<List<Acl>> applyingTo(
+      Identity who, PersistentMap<Principal, List<Acl>> ofPattern) {
+    return List.of(
+        Objects.requireNonNullElse(ofPattern.get(who.principal()), List.of()),
+        who.groups().aclsIn(ofPattern),
+        Objects.requireNonNullElse(ofPattern.get(Principal.EVERYONE), List.of()));
   }
 
   /**
@@ -93,8 +117,7 @@ public record Authorizer(Set<Principal> superUsers, boolean openWithoutAcls) {
     for (var entry : acls.byPattern()) {
       ResourcePattern pattern = entry.getKey();
       if (pattern.type() == ResourceType.TOPIC
-          && (entry.getValue().containsKey(who.principal())
-              || entry.getValue().containsKey(Principal.EVERYONE))) {
+          && !applyingTo(who, entry.getValue()).stream().allMatch(List::isEmpty)) {
         String example =
             pattern.name() + (pattern.patternType() == PatternType.PREFIXED ? other : "");
         if (decide(acls, who, operation, Resource.topic(example)).allowed()) {

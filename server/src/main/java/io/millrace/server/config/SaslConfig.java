@@ -168,6 +168,13 @@ public record SaslConfig(
     }
   }
 
+  /** Whether a listener reads groups from the tokens of its clients. */
+  @Internal
+  public boolean readsGroups() {
+    return listeners.values().stream()
+        .anyMatch(one -> one.oauth != null && one.oauth.groupsClaim().isOn());
+  }
+
   static List<ConfigKey<?>> keys() {
     List<ConfigKey<?>> keys =
         new ArrayList<>(

@@ -1,8 +1,13 @@
 package io.millrace.server.identity;
 
 import io.millrace.api.Internal;
+import io.millrace.metadata.image.PersistentMap;
+import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.UnmatchedAcls;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,16 +19,25 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class UserGroups {
   public static final int MAX_GROUPS = 1_000;
-  public static final int MAX_NAME_LENGTH = 1_000;
-  public static final UserGroups NONE = new UserGroups(List.of());
+  public static final UserGroups NONE = new UserGroups(List.of(), false);
+
+  /**
+   * For a user who may be in any group. The denials of all groups apply, and no other group ACL.
+   */
+  public static final UserGroups UNKNOWN = new UserGroups(List.of(), true);
 
   private final List<String> names;
   private final Set<Principal> principals;
+  private final boolean unknown;
   private final int hash; // identities are keys of maps on the path of requests
+  private final GroupAcls acls = new GroupAcls();
 
-  private UserGroups(List<String> names) {
+  private UserGroups(List<String> names, boolean unknown) {
+    this.unknown = unknown;
     this.names = names;
-    this.principals = Set.copyOf(names.stream().map(Principal::group).toList());
+    this.principals =
+        Collections.unmodifiableSet(
+            new LinkedHashSet<>(names.stream().map(Principal::group).toList()));
     this.hash = names.hashCode();
   }
 
@@ -39,25 +53,12 @@ public final class UserGroups {
           "there are " + sorted.size() + " groups, and the limit is " + MAX_GROUPS);
     }
     for (String name : sorted) {
-      String problem = problemOf(name);
+      String problem = UnmatchedAcls.problemOfGroup(name);
       if (problem != null) {
         throw new IllegalArgumentException(problem);
       }
     }
-    return sorted.isEmpty() ? NONE : new UserGroups(sorted);
-  }
-
-  /** Why no login can have a group with this name; null if one can. */
-  public static @Nullable String problemOf(String name) {
-    if (name.isBlank()) {
-      return "a group's name is empty";
-    }
-    if (name.equals("*")) {
-      return "* is not the name of a group";
-    }
-    return name.length() > MAX_NAME_LENGTH
-        ? "a group's name has " + name.length() + " characters, and the limit is " + MAX_NAME_LENGTH
-        : null;
+    return sorted.isEmpty() ? NONE : new UserGroups(sorted, false);
   }
 
   /** The names, sorted and without {@code Group:}. */
@@ -69,13 +70,26 @@ public final class UserGroups {
     return principals;
   }
 
+  /** Whether the user is known to be in no group. */
   public boolean isEmpty() {
-    return names.isEmpty();
+    return names.isEmpty() && !unknown;
+  }
+
+  boolean areUnknown() {
+    return unknown;
+  }
+
+  /** Selects from the ACLs of one pattern enough to decide for these groups. */
+  public List<Acl> aclsIn(PersistentMap<Principal, List<Acl>> ofPattern) {
+    return isEmpty() ? List.of() : acls.of(this, ofPattern);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof UserGroups that && hash == that.hash && names.equals(that.names);
+    return other instanceof UserGroups that
+        && hash == that.hash
+        && unknown == that.unknown
+        && names.equals(that.names);
   }
 
   @Override
@@ -85,6 +99,6 @@ public final class UserGroups {
 
   @Override
   public String toString() {
-    return names.toString();
+    return unknown ? "unknown" : names.toString();
   }
 }

@@ -9,6 +9,7 @@ import io.millrace.protocol.network.Connection;
 import io.millrace.server.handler.Route;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import java.net.InetAddress;
@@ -22,19 +23,26 @@ import java.util.concurrent.CompletableFuture;
  * connection has only that user's permissions and quotas.
  */
 public final class Delegation {
+  private static final int FIRST_WITH_GROUPS = 1;
+
   private Delegation() {}
 
   /**
    * Completes with whether the broker has agreed. If not, the connection still has the node's
-   * rights.
+   * rights. A broker that does not know groups is not asked to act for a user who has some.
    */
   public static CompletableFuture<Boolean> actFor(
       Connection connection, Identity user, Duration timeout) {
+    if (!user.groups().isEmpty()
+        && connection.versions().best(ApiKey.ACT_FOR_USER, Short.MAX_VALUE) < FIRST_WITH_GROUPS) {
+      return CompletableFuture.completedFuture(false);
+    }
     var request =
         new ActForUserRequest(
             user.principal().toString(),
             ByteBuffer.wrap(user.address().getAddress()),
-            user.userRevision());
+            user.userRevision(),
+            user.groups().names());
     return connection
         .send(request, ActForUserResponse.class, timeout)
         .thenApply(answer -> answer.errorCode() == ErrorCode.NONE.code());
@@ -55,14 +63,16 @@ public final class Delegation {
     try {
       user =
           Identity.anonymous(InetAddress.getByAddress(address))
-              .asUser(Principal.parse(request.principal()), request.userRevision());
+              .asUser(Principal.parse(request.principal()), request.userRevision())
+              .inGroups(UserGroups.of(request.groups()));
     } catch (UnknownHostException e) {
       return request.failed(
           ErrorCode.INVALID_REQUEST,
           "the address has " + address.length + " bytes, expected 4 or 16");
     } catch (IllegalArgumentException e) {
       return request.failed(
-          ErrorCode.INVALID_REQUEST, "the principal is not of the form User:alice");
+          ErrorCode.INVALID_REQUEST,
+          "the principal is not of the form User:alice, or no login can have these groups");
     }
     if (!peer.identity().isNode()) {
       // Later lines of the audit log name only the user.

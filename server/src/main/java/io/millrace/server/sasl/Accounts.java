@@ -13,6 +13,7 @@ import io.millrace.server.identity.Identity;
 import io.millrace.server.identity.UserGroups;
 import io.millrace.server.sasl.Exchange.Login;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Accounts {
   private final Supplier<CredentialsImage> credentials;
   private final TokenSecret tokenSecret;
+  private final BooleanSupplier groupsAreInUse;
   private final Clock clock;
 
   /**
@@ -32,7 +34,12 @@ final class Accounts {
    */
   record Account(ScramCredential keys, @Nullable Login login) {}
 
-  Accounts(Supplier<CredentialsImage> credentials, TokenSecret tokenSecret, Clock clock) {
+  Accounts(
+      Supplier<CredentialsImage> credentials,
+      TokenSecret tokenSecret,
+      BooleanSupplier groupsAreInUse,
+      Clock clock) {
+    this.groupsAreInUse = groupsAreInUse;
     this.credentials = credentials;
     this.tokenSecret = tokenSecret;
     this.clock = clock;
@@ -67,8 +74,18 @@ final class Accounts {
             Identity.NOT_STORED,
             token.expiryMs(),
             () -> unexpired(id) != null,
-            UserGroups.NONE),
+            groupsOf(token.owner())),
         decoy);
+  }
+
+  /**
+   * A token names only its owner, who may have joined a group since, or may have got the token from
+   * a broker that knew no groups. Users with a stored password can log in without groups anyway.
+   */
+  private UserGroups groupsOf(Principal owner) {
+    return groupsAreInUse.getAsBoolean() && credentials.get().of(owner.name()).isEmpty()
+        ? UserGroups.UNKNOWN
+        : UserGroups.NONE;
   }
 
   private @Nullable DelegationToken unexpired(String id) {

@@ -60,7 +60,11 @@ public final class ControllerLogin implements NodeLogin {
     var credentials =
         new CredentialsImage(users, PersistentMap.empty(), CredentialsImage.Setup.random());
     this.accounts =
-        new Accounts(() -> credentials, new TokenSecret(new SaslConfig.Tokens("", 0, 0)), clock);
+        new Accounts(
+            () -> credentials,
+            new TokenSecret(new SaslConfig.Tokens("", 0, 0)),
+            () -> false,
+            clock);
     this.audit = audit;
     this.refusals = new RateLimitedLog(LOG, clock);
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.sasl;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.metadata.image.CredentialsImage;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +79,30 @@ public final class Logins {
       AuditLog audit,
       ServerMetrics metrics,
       Clock clock) {
+    this(nodeId, config, credentials, () -> false, audit, metrics, clock);
+  }
+
+  /**
+   * Creates the logins of a node in a cluster.
+   *
+   * @param othersReadGroups whether other nodes may read groups from tokens
+   */
+  @Internal
+  public Logins(
+      int nodeId,
+      SaslConfig config,
+      Supplier<CredentialsImage> credentials,
+      BooleanSupplier othersReadGroups,
+      AuditLog audit,
+      ServerMetrics metrics,
+      Clock clock) {
     this.config = config;
-    this.accounts = new Accounts(credentials, new TokenSecret(config.tokens()), clock);
+    this.accounts =
+        new Accounts(
+            credentials,
+            new TokenSecret(config.tokens()),
+            config.readsGroups() ? () -> true : othersReadGroups,
+            clock);
     this.audit = audit;
     this.clock = clock;
     this.passwordThreads =

@@ -22,6 +22,7 @@ import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.server.peer.Delegation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -123,6 +124,21 @@ class UserClientsIT {
         assertThatThrownBy(() -> clients.as(at(ALICE, 2), send)).hasMessageContaining("permission");
       }
 
+      var orders = Resource.topic("orders").literal();
+      var ofGroups =
+          List.of(
+              Acl.allow(Principal.group("shop"), AclOperation.WRITE, orders),
+              Acl.deny(Principal.group("guests"), AclOperation.WRITE, orders));
+      clients.as(admin, caller -> caller.admin().createAcls(ofGroups).join());
+      for (int partition = 0; partition < 2; partition++) {
+        var record = ProducerRecord.of("orders", new byte[1], new byte[1]).withPartition(partition);
+        Function<Caller, Long> send = caller -> caller.producer().send(record).join().offset();
+        Identity member = at(ALICE, 2).inGroups(UserGroups.of(List.of("shop")));
+        Identity guest = at(ALICE, 1).inGroups(UserGroups.of(List.of("shop", "guests")));
+
+        assertThat(clients.as(member, send)).isOne();
+        assertThatThrownBy(() -> clients.as(guest, send)).hasMessageContaining("permission");
+      }
       for (int id = 1; id <= 2; id++) {
         assertThat(
                 nodes

@@ -101,7 +101,11 @@ final class TokenHandlers {
     if (error != ErrorCode.NONE) {
       return error;
     }
-    if (!owner.equals(context.identity().principal()) && !mayCreateFor(context, owner)) {
+    boolean isOwn = owner.equals(context.identity().principal());
+    if (isOwn && !context.identity().groups().isEmpty()) { // a token cannot carry the groups
+      return ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+    }
+    if (!isOwn && !mayCreateFor(context, owner)) {
       return ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
     }
     List<Principal> named = new ArrayList<>(renewers);
