@@ -1,18 +1,24 @@
 package io.millrace.concurrent;
 
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
-/** How many bytes of a {@link HeapBudget} each user has. Any thread. */
+/**
+ * How many bytes of a {@link HeapBudget} each user has. Any thread. Append loops call this class,
+ * so it uses skip lists: a concurrent hash map would lock for each change.
+ */
 final class BudgetUsers {
-  private final Map<BudgetUser, Long> bytesByUser = new HashMap<>();
+  private static final Comparator<BudgetUser> ORDER =
+      Comparator.comparing(BudgetUser::name).thenComparing(BudgetUser::kind);
+
+  private final Map<BudgetUser, Long> bytesByUser = new ConcurrentSkipListMap<>(ORDER);
 
   /** Few users can have a notable share, so the largest is found without a search of all. */
-  private final Set<BudgetUser> notable = new HashSet<>();
+  private final Set<BudgetUser> notable = new ConcurrentSkipListSet<>(ORDER);
 
   private final long notableBytes;
 
@@ -20,27 +26,30 @@ final class BudgetUsers {
     this.notableBytes = Math.max(1, notableBytes);
   }
 
-  synchronized void add(BudgetUser user, long change) {
-    long bytes = bytesByUser.merge(user, change, Long::sum);
-    if (bytes == 0) {
-      bytesByUser.remove(user);
-    }
-    if (bytes >= notableBytes) {
-      notable.add(user);
-    } else {
-      notable.remove(user);
-    }
+  void add(BudgetUser user, long change) {
+    bytesByUser.merge(user, change, (bytes, more) -> bytes + more == 0 ? null : bytes + more);
+    // Another thread may change the bytes meanwhile. The thread that changes the set last
+    // checks the bytes after that, so the set ends up right.
+    boolean isListed;
+    do {
+      isListed = isNotable(user);
+      if (isListed) {
+        notable.add(user);
+      } else {
+        notable.remove(user);
+      }
+    } while (isListed != isNotable(user));
   }
 
-  synchronized long bytesOf(BudgetUser user) {
+  long bytesOf(BudgetUser user) {
     return bytesByUser.getOrDefault(user, 0L);
   }
 
-  synchronized boolean isNotable(BudgetUser user) {
-    return notable.contains(user);
+  boolean isNotable(BudgetUser user) {
+    return bytesOf(user) >= notableBytes;
   }
 
-  synchronized Optional<BudgetUser> largest() {
+  Optional<BudgetUser> largest() {
     return notable.stream().max(Comparator.comparingLong(this::bytesOf));
   }
 }

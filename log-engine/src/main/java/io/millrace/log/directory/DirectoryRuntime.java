@@ -749,12 +749,13 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
             closeFiles();
             LOG.info(
                 "closed log directory path={} logs={} clean={}", root(), logs().size(), marked);
-            done.complete(null);
           } catch (IOException e) {
             done.completeExceptionally(
                 new LogStorageException(
                     "closing log directory " + root() + " failed: " + e.getMessage(), e));
+            return;
           }
+          done.complete(null); // after the unlock, so that the caller can open the directory again
         });
   }
 }

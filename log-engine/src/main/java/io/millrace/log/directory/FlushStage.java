@@ -216,20 +216,26 @@ final class FlushStage {
           logsInLastJournalPass = parts.size();
           journalPassEndNanos = clock.monotonicNanos();
         };
-    FlushPass pass =
-        new FlushPass(
-            storage,
-            List.of(this::commitJournal),
-            appendedBytes(parts) + files.flushingBytes(),
-            inline ? inlineWorker : journalWorker,
-            new Outcome(parts, then));
+    Outcome outcome = new Outcome(parts, then);
     passesOnDisk.incrementAndGet();
     if (inline) {
+      InlineCommit commit = new InlineCommit(outcome);
+      FlushPass pass = journalPass(commit::run, outcome, inlineWorker, commit);
       DeferredWakeUps.wakeNow();
       pass.runHere();
     } else {
-      pass.start();
+      commitOnFlushLoop(outcome);
     }
+  }
+
+  private void commitOnFlushLoop(Outcome outcome) {
+    journalPass(this::commitJournal, outcome, journalWorker, outcome).start();
+  }
+
+  private FlushPass journalPass(
+      DiskWork commit, Outcome outcome, FlushPass.Worker worker, FlushPass.Listener listener) {
+    long bytes = appendedBytes(outcome.parts) + files.flushingBytes();
+    return new FlushPass(storage, List.of(commit), bytes, worker, listener);
   }
 
   private boolean isWorthJournaling(long size, long bytesInPass) {
@@ -281,7 +287,7 @@ final class FlushStage {
       hasNewLog |= part.unit().makesRootEntry();
     }
     if (hasNewLog) {
-      flushes.add(() -> storage.syncDirectory(""));
+      flushes.add(this::flushRoot);
     }
     Runnable then =
         () -> {
@@ -332,8 +338,16 @@ final class FlushStage {
   private void commitJournal() throws IOException {
     long start = clock.monotonicNanos();
     journal.commit();
+    noteCommitSince(start);
+  }
+
+  private void noteCommitSince(long start) {
     long average = journalFlushNanos;
     journalFlushNanos = average + (clock.monotonicNanos() - start - average) / FLUSHES_IN_AVERAGE;
+  }
+
+  private void flushRoot() throws IOException {
+    storage.syncDirectory("");
   }
 
   private void flush(Part part) throws IOException {
@@ -342,6 +356,38 @@ final class FlushStage {
     } catch (IOException e) {
       if (!part.log().isDeleted()) {
         throw e;
+      }
+    }
+  }
+
+  /** A commit on the append loop. If the journal is in use, a flush loop waits for it instead. */
+  private final class InlineCommit implements FlushPass.Listener {
+    private final Outcome outcome;
+    private boolean committed;
+
+    InlineCommit(Outcome outcome) {
+      this.outcome = outcome;
+    }
+
+    void run() throws IOException {
+      long start = clock.monotonicNanos();
+      committed = journal.tryCommit();
+      if (committed) {
+        noteCommitSince(start);
+      }
+    }
+
+    @Override
+    public void failed(EventLoop loop, IOException cause) {
+      outcome.failed(loop, cause);
+    }
+
+    @Override
+    public void ended(EventLoop loop, boolean succeeded) {
+      if (succeeded && !committed) {
+        commitOnFlushLoop(outcome);
+      } else {
+        outcome.ended(loop, succeeded);
       }
     }
   }

@@ -3,12 +3,14 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.partition.PacedRead;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts the disk reads of consumers in order, at the intervals that {@link ReadPace} sets. Only
@@ -25,9 +27,15 @@ final class ReadQueue {
   private final Clock clock;
   private final ReadPace pace;
 
-  /** While this queue has reads, exactly one task or timer is on its way to start the first. */
-  private final Queue<PacedRead> waiting = new ArrayDeque<>();
+  private final Queue<PacedRead> waiting = new ConcurrentLinkedQueue<>();
 
+  /**
+   * Counts a read after it was added, so the queue has at least this many. While it is positive,
+   * exactly one task or timer is on its way to start the first, and only that task removes reads.
+   */
+  private final AtomicInteger count = new AtomicInteger();
+
+  /** Only that task uses this field. The count or an executor orders it before the next task. */
   private long lastStartNanos;
 
   ReadQueue(Executor readers, EventLoop timers, Clock clock, ReadPace pace) {
@@ -38,23 +46,26 @@ final class ReadQueue {
     this.lastStartNanos = clock.monotonicNanos();
   }
 
+  /** Threads that add at the same time can exceed the capacity by one read each. */
   void add(PacedRead read) {
-    int ahead;
-    synchronized (this) {
-      ahead = waiting.size();
-      if (ahead < CAPACITY) {
-        waiting.add(read);
-      }
-    }
-    if (ahead == 0) {
-      askForReader(0);
-    } else if (ahead == CAPACITY) {
+    if (count.get() >= CAPACITY) {
       read.refuse(new RejectedExecutionException(CAPACITY + " reads already wait for the disk"));
+      return;
+    }
+    waiting.add(read);
+    if (count.getAndIncrement() == 0) {
+      askForReader(0);
     }
   }
 
-  synchronized int size() {
-    return waiting.size();
+  int size() {
+    return count.get();
+  }
+
+  /** Returns whether more reads wait. If not, the next one starts a task of its own. */
+  private boolean removeFirst() {
+    waiting.remove();
+    return count.decrementAndGet() > 0;
   }
 
   private void askForReader(long afterNanos) {
@@ -69,34 +80,32 @@ final class ReadQueue {
     }
   }
 
-  private synchronized List<PacedRead> takeAll() {
-    List<PacedRead> all = List.copyOf(waiting);
-    waiting.clear();
+  private List<PacedRead> takeAll() {
+    List<PacedRead> all = new ArrayList<>();
+    do {
+      all.add(waiting.element());
+    } while (removeFirst());
     return all;
   }
 
   private void runFirst() {
+    while (waiting.element().isObsolete()) {
+      if (!removeFirst()) {
+        return;
+      }
+    }
     long now = clock.monotonicNanos();
-    PacedRead due = null;
-    long waitNanos;
-    boolean hasMore;
-    synchronized (this) {
-      while (!waiting.isEmpty() && waiting.element().isObsolete()) {
-        waiting.remove();
-      }
-      waitNanos = pace.intervalNanos(now) - Math.max(0, now - lastStartNanos);
-      if (waitNanos <= 0 && !waiting.isEmpty()) {
-        due = waiting.remove();
-        lastStartNanos = now;
-      }
-      hasMore = !waiting.isEmpty();
-    }
-    if (hasMore) {
+    long waitNanos = pace.intervalNanos(now) - Math.max(0, now - lastStartNanos);
+    if (waitNanos > 0) {
       askForReader(waitNanos);
+      return;
     }
-    if (due != null) {
-      int bytes = due.run();
-      pace.noteRead(bytes, clock.monotonicNanos() - now);
+    PacedRead due = waiting.element();
+    lastStartNanos = now;
+    if (removeFirst()) {
+      askForReader(0);
     }
+    int bytes = due.run();
+    pace.noteRead(bytes, clock.monotonicNanos() - now);
   }
 }

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +44,7 @@ final class WriteBehind {
   private final EventLoop flushLoop;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> scheduled = new HashSet<>();
-  private final Set<SegmentedLog> onFlushLoop = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger queuedWrites = new AtomicInteger();
 
   /** Logs whose writes are due, and wait for the flush loop. They count as scheduled. */
   private final Set<SegmentedLog> backlog = new LinkedHashSet<>();
@@ -97,7 +97,7 @@ final class WriteBehind {
 
   private void writeBacklog() {
     var logs = backlog.iterator();
-    while (logs.hasNext() && onFlushLoop.size() < MAX_QUEUED_WRITES) {
+    while (logs.hasNext() && queuedWrites.get() < MAX_QUEUED_WRITES) {
       SegmentedLog log = logs.next();
       logs.remove();
       scheduled.remove(log);
@@ -123,9 +123,17 @@ final class WriteBehind {
 
   private void writeOnFlushLoop(SegmentedLog log) {
     WriteBehindFile file = log.unwrittenFile();
-    if (file != null && onFlushLoop.add(log) && !flushLoop.tryExecute(() -> write(log, file))) {
-      onFlushLoop.remove(log); // the next timer tries again
+    if (file != null && file.markQueued()) {
+      queuedWrites.incrementAndGet();
+      if (!flushLoop.tryExecute(() -> write(log, file))) {
+        leftQueue(file); // the next timer tries again
+      }
     }
+  }
+
+  private void leftQueue(WriteBehindFile file) {
+    queuedWrites.decrementAndGet();
+    file.clearQueued();
   }
 
   private void write(SegmentedLog log, WriteBehindFile file) {
@@ -136,7 +144,7 @@ final class WriteBehind {
       // truncated meanwhile.
       appendLoop.tryExecute(() -> writeHere(log));
     } finally {
-      onFlushLoop.remove(log);
+      leftQueue(file);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -42,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *   <li>After a failure, nothing is written any more, so the next start finds all entries.
  * </ol>
  *
- * <p>Thread-safe. {@link #tryAdd} and {@link #stop} never wait; the other methods wait for the
- * disk.
+ * <p>Thread-safe. The append loop calls {@link #tryAdd} and {@link #tryCommit}, which give up if
+ * another thread is using the journal. Most other methods wait for that thread's I/O.
  */
 public final class Journal implements Closeable {
 
@@ -110,6 +111,12 @@ public final class Journal implements Closeable {
   private volatile boolean paused;
   private volatile long maxFileBytes = Long.MAX_VALUE;
   private final AtomicBoolean hasDeletedRecords = new AtomicBoolean();
+
+  /**
+   * The logs that either half has writes of. Changed under the lock, and a log leaves only when its
+   * entries are durably gone. So a thread that does not find a log here needs no lock.
+   */
+  private final Set<String> logsWithEntries = new ConcurrentSkipListSet<>();
 
   // Guarded by the lock.
   private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
@@ -215,6 +222,7 @@ public final class Journal implements Closeable {
     Half newest = oldestFirst().get(1);
     use(newest);
     replay.failures().keySet().forEach(log -> newest.writes.put(log, Map.of()));
+    logsWithEntries.addAll(replay.failures().keySet());
     writeReleases(replay.restored());
   }
 
@@ -242,7 +250,7 @@ public final class Journal implements Closeable {
       halves
           .getFirst()
           .writes
-          .computeIfAbsent(entry.directory(), log -> new HashMap<>(2))
+          .computeIfAbsent(entry.directory(), this::beginEntries)
           .putIfAbsent(entry.segment(), write);
       for (int i = 0; i < releases.size(); i++) {
         releases.get(i).writtenMeanwhile.add(entry.directory());
@@ -253,6 +261,11 @@ public final class Journal implements Closeable {
     }
   }
 
+  private Map<Long, Write> beginEntries(String directory) {
+    logsWithEntries.add(directory);
+    return new HashMap<>(2);
+  }
+
   /** Whether {@link #tryAdd} fails only for a moment. A {@link #commit} waits for that to pass. */
   public boolean isLocked() {
     return fileBytes > 0 && !suspended && !paused && lock.isLocked();
@@ -260,14 +273,29 @@ public final class Journal implements Closeable {
 
   /** Makes all added writes durable. */
   public void commit() throws IOException {
-    change(
-        () -> {
-          writeFrame();
-          switchIfDue();
-        });
+    change(this::commitFrame);
   }
 
-  /** Flushes the segments of a log and cancels its entries. Does nothing if it has none. */
+  /** Like {@link #commit}, but returns false at once if another thread is using the journal. */
+  @Internal
+  public boolean tryCommit() throws IOException {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      changeWithLock(this::commitFrame);
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void commitFrame() throws IOException {
+    writeFrame();
+    switchIfDue();
+  }
+
+  /** Flushes the segments of a log and cancels its entries. Returns at once if it has none. */
   public void release(String directory) throws IOException {
     release(List.of(directory));
   }
@@ -276,7 +304,7 @@ public final class Journal implements Closeable {
   @Internal
   public void release(Collection<String> directories) throws IOException {
     noteDeletion();
-    List<String> logs = locked(() -> directories.stream().filter(this::hasEntries).toList());
+    List<String> logs = directories.stream().filter(logsWithEntries::contains).toList();
     if (logs.isEmpty()) {
       return;
     }
@@ -296,6 +324,7 @@ public final class Journal implements Closeable {
             writeFrame();
             writeReleases(logs);
             halves.forEach(half -> logs.forEach(half.writes::remove));
+            logs.forEach(logsWithEntries::remove);
             switchIfDue();
           });
     } finally {
@@ -475,6 +504,7 @@ public final class Journal implements Closeable {
   private void reset(Half half, boolean keepsRunning) throws IOException {
     half.file.reset(oldestFirst().get(1).file.generation() + 1, keepsRunning);
     half.writes.clear();
+    logsWithEntries.removeIf(log -> !hasEntries(log));
   }
 
   private List<Half> oldestFirst() {
@@ -519,6 +549,14 @@ public final class Journal implements Closeable {
   private void change(DiskWork work) throws IOException {
     lock.lock();
     try {
+      changeWithLock(work);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void changeWithLock(DiskWork work) throws IOException {
+    try {
       if (failure != null) {
         throw failure; // rethrown as is, so that a full disk is still recognized
       }
@@ -527,8 +565,6 @@ public final class Journal implements Closeable {
     } catch (IOException e) {
       failure = e;
       throw e;
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -3,8 +3,9 @@ package io.millrace.log.partition;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -106,7 +107,7 @@ final class DiskLoads {
   private final Consumer<PacedRead> pacedReaders;
   private final Clock clock;
   private final Loader loader;
-  private final ConcurrentHashMap<Long, Load> byOffset = new ConcurrentHashMap<>();
+  private final Map<Long, Load> byOffset = new ConcurrentSkipListMap<>();
 
   /** Grows with the number of recent loads, so that not every new load triggers a sweep. */
   private volatile int sweepAbove = SWEEP_ABOVE;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a log. Any thread; takes no lock, reads what the append loop published. */
+/** Reads what the append loop has published. Any thread; takes no lock while the file is open. */
 final class LogReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);

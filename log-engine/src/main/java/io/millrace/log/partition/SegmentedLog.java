@@ -783,7 +783,9 @@ public final class SegmentedLog implements PartitionLog {
    */
   public void endWrites() {
     try {
-      writeOut();
+      for (Segment segment : state.segments.snapshot()) {
+        segment.finishWrites();
+      }
     } catch (IOException e) {
       LOG.debug("the newest records stay in the journal partition={}", state.id, e);
     }

@@ -3,10 +3,14 @@ package io.millrace.log.producer;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Counts the producers of one log in the node's budget. Any thread, because a log can be deleted
- * during an append. Only the first two batches of a producer take the lock.
+ * during an append.
+ *
+ * <p>Each change first replaces the account atomically, and then updates the budget of the former
+ * account. Additions commute, so every budget ends with the right sum in any order.
  */
 public final class ProducerMemory {
   /** The estimated heap for a producer with one remembered batch. */
@@ -15,23 +19,28 @@ public final class ProducerMemory {
   /** The same with five batches. */
   static final long BUSY_PRODUCER_BYTES = 410;
 
-  private HeapBudget budget = HeapBudget.unlimited();
-  private BudgetUser user = BudgetUser.topic("");
-  private long bytes;
+  private record Account(HeapBudget budget, BudgetUser user, long bytes) {
+    Account plus(long change) {
+      return new Account(budget, user, bytes + change);
+    }
+  }
+
+  private final AtomicReference<Account> account =
+      new AtomicReference<>(new Account(HeapBudget.unlimited(), BudgetUser.topic(""), 0));
 
   ProducerMemory() {}
 
   /** Moves the count to a budget, even if that has no room. */
-  public synchronized void countIn(HeapBudget other) {
-    countIn(other, user.name());
+  public void countIn(HeapBudget other) {
+    countIn(other, account.get().user.name());
   }
 
   /** The same, and charges it to the log's topic. */
-  public synchronized void countIn(HeapBudget other, String topic) {
-    budget.add(user, -bytes);
-    budget = other;
-    user = BudgetUser.topic(topic);
-    budget.add(user, bytes);
+  public void countIn(HeapBudget other, String topic) {
+    BudgetUser user = BudgetUser.topic(topic);
+    Account former = account.getAndUpdate(now -> new Account(other, user, now.bytes));
+    former.budget.add(former.user, -former.bytes);
+    other.add(user, former.bytes);
   }
 
   /** Stops counting, when the log goes out of service. */
@@ -39,28 +48,33 @@ public final class ProducerMemory {
     countIn(HeapBudget.unlimited());
   }
 
-  synchronized void add(long change) {
-    budget.add(user, change);
-    bytes += change;
+  void add(long change) {
+    if (change != 0) {
+      Account former = account.getAndUpdate(now -> now.plus(change));
+      former.budget.add(former.user, change);
+    }
   }
 
-  synchronized void clear() {
-    add(-bytes);
+  /** Only the log's owner calls this and {@link #add}, so the bytes do not change meanwhile. */
+  void clear() {
+    add(-account.get().bytes);
   }
 
   /** Whether the budget is beyond even its reserve, and this topic has a part in that. */
-  synchronized boolean isOverrun() {
-    return budget.used() / 3 * 2 > budget.limit() && budget.isNotable(user);
+  boolean isOverrun() {
+    Account now = account.get();
+    return now.budget.used() / 3 * 2 > now.budget.limit() && now.budget.isNotable(now.user);
   }
 
-  synchronized SequenceVerdict admit(long producerId) {
-    if (budget.admitsNew(user, PRODUCER_BYTES)) {
+  SequenceVerdict admit(long producerId) {
+    Account now = account.get();
+    if (now.budget.admitsNew(now.user, PRODUCER_BYTES)) {
       return SequenceVerdict.Next.BEGIN;
     }
 
     return new SequenceVerdict.Refused(
         ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-        budget.refusal(user, "reuse producers, lower producer.id.expiration.ms")
+        now.budget.refusal(now.user, "reuse producers, lower producer.id.expiration.ms")
             + ", producer="
             + producerId);
   }

@@ -204,17 +204,16 @@ public final class Segment {
   /** The file, opened at the first call. Only opening it takes a lock. */
   public WriteBehindFile file() throws IOException {
     WriteBehindFile open = file;
-    if (open != null) {
-      return open;
+    return open == null ? openFile() : open;
+  }
+
+  private synchronized WriteBehindFile openFile() throws IOException {
+    WriteBehindFile open = file;
+    if (open == null) {
+      open = new WriteBehindFile(storage.openCached(path(SegmentFiles.LOG), liveIndex != null));
+      file = open;
     }
-    synchronized (this) {
-      open = file;
-      if (open == null) {
-        open = new WriteBehindFile(storage.openCached(path(SegmentFiles.LOG), liveIndex != null));
-        file = open;
-      }
-      return open;
-    }
+    return open;
   }
 
   // ---- any thread
@@ -1106,6 +1105,15 @@ public final class Segment {
   /** Whether it was removed from the log, and so needs no flush. */
   public boolean isDeleted() {
     return deleted;
+  }
+
+  /** See {@link WriteBehindFile#finishWrites}. */
+  @Internal
+  public void finishWrites() throws IOException {
+    WriteBehindFile open = file;
+    if (open != null) {
+      open.finishWrites();
+    }
   }
 
   public void close() throws IOException {

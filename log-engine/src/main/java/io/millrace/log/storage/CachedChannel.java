@@ -7,13 +7,18 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A channel whose descriptor the {@link FileCache} may close between two calls. The next call opens
  * the file again, so a response that waits for a slow client holds no descriptor. It supports only
- * positional I/O. Thread-safe.
+ * positional I/O.
+ *
+ * <p>Thread-safe. Everything that decides whether the descriptor may be closed is in one immutable
+ * {@link State}, which changes only by compare-and-set. So an eviction sees every call and every
+ * write that came before it, and a later call sees the eviction. Only a flush takes a lock.
  */
 final class CachedChannel extends FileChannel {
 
@@ -21,66 +26,122 @@ final class CachedChannel extends FileChannel {
     T on(FileChannel descriptor) throws IOException;
   }
 
+  /**
+   * The descriptor, and the reasons to keep it open.
+   *
+   * @param calls how many calls are using the descriptor
+   * @param writes how many writes have ended
+   * @param flushedWrites how many of them the last flush included; -1 before the first flush
+   */
+  private record State(
+      @Nullable FileChannel descriptor,
+      int calls,
+      long writes,
+      long flushedWrites,
+      boolean deleted) {
+
+    boolean isUnflushed() {
+      return descriptor != null && !deleted && writes > Math.max(0, flushedWrites);
+    }
+
+    State with(@Nullable FileChannel other) {
+      return new State(other, calls, writes, flushedWrites, deleted);
+    }
+
+    State plusCalls(int change) {
+      return new State(descriptor, calls + change, writes, flushedWrites, deleted);
+    }
+
+    State afterWrite() {
+      return new State(descriptor, calls - 1, writes + 1, flushedWrites, deleted);
+    }
+
+    State flushedUpTo(long included) {
+      return new State(descriptor, calls, writes, included, deleted);
+    }
+
+    State asDeleted() {
+      return new State(descriptor, calls, writes, flushedWrites, true);
+    }
+  }
+
   private final FileCache cache;
-  private final AtomicLong writes = new AtomicLong();
+  private final AtomicReference<State> state =
+      new AtomicReference<>(new State(null, 0, 0, -1, false));
   private final Object flushLock = new Object();
 
   /** Null if the file was deleted or replaced. Written by {@link FileNames}. */
   volatile @Nullable String path;
 
-  /** How many writes the last flush included; -1 before the first. Written under the flush lock. */
-  private volatile long flushedWrites = -1;
-
   /** Written under the flush lock. */
   private volatile @Nullable IOException failedFlush;
 
-  // Guarded by this, which is never held during I/O.
-  private @Nullable FileChannel descriptor;
-  private int calls;
-  private boolean recentlyUsed;
+  /** Only a hint for the choice of a file to close or flush, so a lost update does no harm. */
+  private volatile boolean recentlyUsed;
 
   CachedChannel(FileCache cache) {
     this.cache = cache;
   }
 
+  /** Changes the state, and returns the former one. */
+  private State update(UnaryOperator<State> change) {
+    while (true) {
+      State before = state.get();
+      State after = change.apply(before);
+      if (state.compareAndSet(before, after)) {
+        if (before.isUnflushed() != after.isUnflushed()) {
+          cache.countUnflushed(after.isUnflushed() ? 1 : -1);
+        }
+        return before;
+      }
+    }
+  }
+
   /** The descriptor, which stays open until {@link #release}; null if there is none. */
-  synchronized @Nullable FileChannel tryAcquire() {
-    if (descriptor != null) {
-      calls++;
+  @Nullable FileChannel tryAcquire() {
+    FileChannel open = update(now -> now.descriptor == null ? now : now.plusCalls(1)).descriptor;
+    if (open != null && !recentlyUsed) {
       recentlyUsed = true;
     }
-    return descriptor;
+    return open;
   }
 
   /** Sets the descriptor, and acquires it. */
-  synchronized void attach(FileChannel opened) {
-    descriptor = opened;
-    calls++;
+  void attach(FileChannel opened) {
+    update(now -> now.with(opened).plusCalls(1));
   }
 
-  synchronized void release() {
-    calls--;
+  void release() {
+    update(now -> now.plusCalls(-1));
   }
 
-  /** Gives up the descriptor, unless it was used since the last attempt. */
-  synchronized @Nullable FileChannel detachIfIdle() {
-    boolean idle = calls == 0 && !recentlyUsed;
+  /** Whether the file was used since the last call of this method. */
+  boolean takeRecentUse() {
+    boolean used = recentlyUsed;
     recentlyUsed = false;
-    return idle ? detach() : null;
+    return used;
   }
 
-  synchronized @Nullable FileChannel detach() {
-    FileChannel detached = descriptor;
-    descriptor = null;
-    return detached;
+  /** Gives up the descriptor, unless a call is using it or a write is not flushed. */
+  @Nullable FileChannel detachIfIdle() {
+    State now = state.get();
+    return now.calls == 0 && !now.isUnflushed() && state.compareAndSet(now, now.with(null))
+        ? now.descriptor
+        : null;
   }
 
-  private synchronized boolean isDetached() {
-    return descriptor == null;
+  @Nullable FileChannel detach() {
+    return update(now -> now.with(null)).descriptor;
   }
 
-  boolean isFlushed() {
-    return flushedWrites == writes.get();
+  /** Notes that the file is gone, so its writes need no flush. */
+  void markDeleted() {
+    update(State::asDeleted);
+  }
+
+  /** Whether the file has to keep its descriptor until a flush. */
+  boolean isUnflushed() {
+    return state.get().isUnflushed();
   }
 
   private FileChannel acquire() throws IOException {
@@ -105,9 +166,7 @@ final class CachedChannel extends FileChannel {
     } finally {
       // Count the write after it ends, because a flush that began during the write may not include
       // it.
-      writes.incrementAndGet();
-      cache.written(this);
-      release();
+      update(State::afterWrite);
     }
     cache.limitUnflushed();
     return result;
@@ -142,7 +201,11 @@ final class CachedChannel extends FileChannel {
    */
   @Override
   public void force(boolean metaData) throws IOException {
-    if (failedFlush == null && isOpen() && isFlushed() && isDetached()) {
+    State now = state.get();
+    if (failedFlush == null
+        && isOpen()
+        && now.descriptor == null
+        && now.flushedWrites == now.writes) {
       return;
     }
     // Acquire before taking the flush lock, because this may take the path lock.
@@ -154,21 +217,20 @@ final class CachedChannel extends FileChannel {
     } finally {
       release();
     }
-    cache.flushed(this);
   }
 
   private void flush(FileChannel open, boolean metaData) throws IOException {
     if (failedFlush != null) {
       throw failedFlush;
     }
-    long included = writes.get();
+    long included = state.get().writes;
     try {
       open.force(metaData);
     } catch (IOException e) {
       failedFlush = e;
       throw e;
     }
-    flushedWrites = included;
+    update(now -> now.flushedUpTo(included));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /** A file of the machine. Every failure names its path. */
@@ -18,8 +19,11 @@ final class ChannelLogFile implements LogFile {
   private final Path root;
   private final FlushTimer timer;
 
-  /** Keeps the file from shrinking while a part of it is being mapped. */
-  private final Object sizeLock = new Object();
+  /**
+   * Keeps the file from shrinking while a part of it is being mapped, because the mapping would
+   * extend it again. Only a truncation waits for this lock.
+   */
+  private final StampedLock sizeLock = new StampedLock();
 
   /** Guarded by this. */
   private @Nullable IOException failedFlush;
@@ -63,9 +67,15 @@ final class ChannelLogFile implements LogFile {
 
   @Override
   public boolean isCached(long position, int length) throws IOException {
-    synchronized (sizeLock) {
+    long stamp = sizeLock.tryReadLock();
+    if (stamp == 0) {
+      return false;
+    }
+    try {
       long inFile = Math.min(length, channel.size() - position);
       return inFile <= 0 || PageCache.holds(channel, position, (int) inFile);
+    } finally {
+      sizeLock.unlockRead(stamp);
     }
   }
 
@@ -92,13 +102,14 @@ final class ChannelLogFile implements LogFile {
 
   @Override
   public void truncate(long size) throws IOException {
+    long stamp = sizeLock.writeLock();
     try {
-      synchronized (sizeLock) {
-        channel.truncate(size);
-      }
+      channel.truncate(size);
     } catch (IOException e) {
       throw new IOException(
           "truncation of " + path + " to " + size + " failed: " + e.getMessage(), e);
+    } finally {
+      sizeLock.unlockWrite(stamp);
     }
   }
 

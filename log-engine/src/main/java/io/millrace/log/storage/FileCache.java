@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * forget a failed write of a closed file. Such files fill at most three quarters of the cache, so a
  * reader waits for a flush only if the process has no descriptor left.
  *
- * <p>Thread-safe. Locks are taken in this order: the path lock, the channel's flush lock, this
- * object's monitor, the channel's monitor. Only the first two are held during I/O.
+ * <p>Thread-safe. Reading or writing a file that has a descriptor takes no lock, unless too many
+ * files are unflushed. Locks are taken in this order: the path lock, the channel's flush lock, this
+ * object's monitor. Only the first two are held during I/O.
  */
 final class FileCache {
   private static final Logger LOG = LoggerFactory.getLogger(FileCache.class);
@@ -49,9 +51,11 @@ final class FileCache {
   /** Lets a file be opened again even if connections have taken all other descriptors. */
   private final Queue<Closeable> reserve = new ConcurrentLinkedQueue<>();
 
+  /** Lags behind the states of the channels by at most one change for each thread. */
+  private final AtomicInteger unflushed = new AtomicInteger();
+
   // Guarded by this. Each channel with a descriptor is in one of the sets, the oldest first.
-  private final Set<CachedChannel> flushed = new LinkedHashSet<>();
-  private final Set<CachedChannel> unflushed = new LinkedHashSet<>();
+  private final Set<CachedChannel> live = new LinkedHashSet<>();
   private final Set<CachedChannel> deleted = new LinkedHashSet<>();
   private long misses;
   private boolean closed;
@@ -127,7 +131,8 @@ final class FileCache {
    * close.
    */
   private synchronized @Nullable CachedChannel keepDeleted(CachedChannel file) {
-    if (flushed.remove(file) || unflushed.remove(file)) {
+    if (live.remove(file)) {
+      file.markDeleted();
       deleted.add(file);
     }
     return deleted.size() > maxDeleted() ? removeFirst(deleted) : null;
@@ -164,7 +169,7 @@ final class FileCache {
       try {
         return source.open(path, false);
       } catch (TooManyOpenFilesException e) {
-        if (!closeQuietly(detachIdle()) && !closeQuietly(reserve.poll()) && !flushOldest()) {
+        if (!closeQuietly(detachIdle()) && !closeQuietly(reserve.poll()) && !flushOne()) {
           throw e;
         }
       }
@@ -187,7 +192,7 @@ final class FileCache {
       return false;
     }
     file.attach(descriptor);
-    flushed.add(file);
+    live.add(file);
     return true;
   }
 
@@ -207,58 +212,61 @@ final class FileCache {
    * algorithm because, unlike LRU, it needs no shared lock when an open file is read.
    */
   private synchronized @Nullable FileChannel detachIdle() {
-    for (int left = 2 * flushed.size(); left > 0; left--) {
-      CachedChannel file = removeFirst(flushed);
-      FileChannel descriptor = file.detachIfIdle();
+    for (int left = 2 * live.size(); left > 0; left--) {
+      CachedChannel file = removeFirst(live);
+      FileChannel descriptor =
+          file.isUnflushed() || file.takeRecentUse() ? null : file.detachIfIdle();
       if (descriptor != null) {
         return descriptor;
       }
-      flushed.add(file);
+      live.add(file);
     }
     return null;
   }
 
-  /** Marks a file as unflushed. Called while the writer still holds the descriptor. */
-  synchronized void written(CachedChannel file) {
-    if (unflushed.remove(file) || flushed.remove(file)) {
-      unflushed.add(file);
+  /**
+   * An unflushed file, preferably one that was not used lately; null if there is none. The file
+   * moves to the end, so that another thread takes the next one.
+   */
+  private synchronized @Nullable CachedChannel nextUnflushed() {
+    for (int step = 0; step < 2 * live.size(); step++) {
+      CachedChannel file = removeFirst(live);
+      live.add(file);
+      if (file.isUnflushed() && (!file.takeRecentUse() || step >= live.size())) {
+        return file;
+      }
     }
+    return null;
   }
 
-  synchronized void flushed(CachedChannel file) {
-    if (file.isFlushed() && unflushed.remove(file)) {
-      flushed.add(file);
-    }
+  void countUnflushed(int change) {
+    unflushed.addAndGet(change);
   }
 
   /** How many more files can be written before each further one costs a flush. */
-  synchronized int unflushedFilesLeft() {
-    return capacity / 4 * 3 - unflushed.size();
+  int unflushedFilesLeft() {
+    return capacity / 4 * 3 - unflushed.get();
   }
 
-  /**
-   * Flushes the least recently written files while too many are unflushed. Called after each write.
-   */
+  /** Flushes files while too many are unflushed. Called after each write. */
   void limitUnflushed() throws IOException {
-    while (unflushedFilesLeft() < 0) {
-      flushOldest();
+    boolean flushed = true;
+    while (flushed && unflushedFilesLeft() < 0) {
+      flushed = flushOne();
     }
   }
 
-  private boolean flushOldest() throws IOException {
-    CachedChannel oldest;
-    synchronized (this) {
-      if (unflushed.isEmpty()) {
-        return false;
-      }
-      oldest = removeFirst(unflushed);
-      unflushed.add(oldest); // so that another thread takes the next one
+  /** Makes one more descriptor free to be closed; false if no file is unflushed. */
+  private boolean flushOne() throws IOException {
+    CachedChannel file = nextUnflushed();
+    if (file == null) {
+      return false;
     }
     try {
-      timer.force(oldest);
+      timer.force(file);
     } catch (IOException e) {
-      if (oldest.isOpen()) {
-        throw new IOException("flush of " + oldest.path + " failed: " + e.getMessage(), e);
+      if (file.isOpen()) {
+        throw new IOException("flush of " + file.path + " failed: " + e.getMessage(), e);
       }
     }
     return true;
@@ -269,8 +277,7 @@ final class FileCache {
     names.set(file, null);
     FileChannel descriptor;
     synchronized (this) {
-      flushed.remove(file);
-      unflushed.remove(file);
+      live.remove(file);
       deleted.remove(file);
       descriptor = file.detach();
     }
@@ -280,7 +287,7 @@ final class FileCache {
   }
 
   synchronized int size() {
-    return flushed.size() + unflushed.size() + deleted.size();
+    return live.size() + deleted.size();
   }
 
   /** How often a file had to be opened again. */
@@ -293,7 +300,7 @@ final class FileCache {
     List<Closeable> open = new ArrayList<>(reserve);
     synchronized (this) {
       closed = true;
-      List.of(flushed, unflushed, deleted).forEach(open::addAll);
+      List.of(live, deleted).forEach(open::addAll);
     }
     open.forEach(FileCache::closeQuietly);
   }

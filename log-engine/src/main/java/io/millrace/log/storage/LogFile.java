@@ -28,7 +28,7 @@ public interface LogFile extends Closeable {
 
   /**
    * Whether these bytes are in the page cache, as far as the file reaches; false if that is not
-   * known. Reads nothing, but waits for a truncation that is in progress.
+   * known, as during a truncation. Reads nothing.
    */
   boolean isCached(long position, int length) throws IOException;
 

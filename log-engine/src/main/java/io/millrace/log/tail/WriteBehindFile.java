@@ -1,12 +1,16 @@
 package io.millrace.log.tail;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +20,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: pending bytes are written in order, and they are written or discarded before their
  * chunk is released.
  *
- * <p>The append loop appends. Any thread may read, or write the pending bytes. Only writing takes a
- * lock.
+ * <p>The append loop appends, and any thread reads. Neither waits for another thread: a reader
+ * takes pending bytes from memory, and the append loop writes those that it needs in the file, even
+ * if a flush loop is just writing them too. That is safe because both write the same bytes to the
+ * same place, starting at {@link #written}, so the file has no hole whichever is faster.
+ *
+ * <p>The slower write must not land after the file was truncated, closed or left to another log. So
+ * flush loops write under this object's monitor, and the methods for those cases take it too.
  */
 @SingleWriter
 public final class WriteBehindFile implements LogFile {
@@ -34,11 +43,16 @@ public final class WriteBehindFile implements LogFile {
   /** The file ends with these pieces, which include all pending bytes. Replaced as a whole. */
   private volatile List<Piece> pieces = List.of();
 
-  /** Where the pending bytes begin. While there are pieces, it is changed under the lock. */
-  private volatile long written;
+  /**
+   * Where the pending bytes begin. A chunk is released only after this position has passed its
+   * bytes, unless they were discarded. The position falls only after a truncation.
+   */
+  private final AtomicLong written = new AtomicLong();
 
-  /** Why the pending bytes will never be written. Guarded by this. */
-  private @Nullable IOException failure;
+  private final AtomicBoolean isQueued = new AtomicBoolean();
+
+  /** Why the pending bytes will never be written. */
+  private volatile @Nullable IOException failure;
 
   public WriteBehindFile(LogFile file) {
     this.file = file;
@@ -49,11 +63,11 @@ public final class WriteBehindFile implements LogFile {
   public void append(TailChunk chunk, long position) {
     List<Piece> before = pieces;
     if (before.isEmpty()) {
-      written = position;
+      written.set(position);
     }
     List<Piece> next = new ArrayList<>(before.size() + 1);
     for (Piece piece : before) {
-      if (piece.chunk() != chunk && piece.end() > written) {
+      if (piece.chunk() != chunk && piece.end() > written.get()) {
         next.add(piece);
       }
     }
@@ -65,36 +79,56 @@ public final class WriteBehindFile implements LogFile {
   /** How many appended bytes the operating system does not have yet. */
   public long pendingBytes() {
     List<Piece> now = pieces;
-    return now.isEmpty() ? 0 : Math.max(0, last(now).end() - written);
+    return now.isEmpty() ? 0 : Math.max(0, last(now).end() - written.get());
   }
 
   private static Piece last(List<Piece> pieces) {
     return pieces.get(pieces.size() - 1);
   }
 
-  /** Hands the pending bytes to the operating system. A failure is final. */
-  public void writePending() throws IOException {
+  /** Notes that a write waits for a flush loop; false if one already does. */
+  @Internal
+  public boolean markQueued() {
+    return isQueued.compareAndSet(false, true);
+  }
+
+  /** Notes that the write of {@link #markQueued} has ended or was rejected. */
+  @Internal
+  public void clearQueued() {
+    isQueued.set(false);
+  }
+
+  /** Hands the pending bytes to the operating system. A failure is final. Flush loops. */
+  public synchronized void writePending() throws IOException {
     writeUpTo(Long.MAX_VALUE);
   }
 
-  private synchronized void writeUpTo(long end) throws IOException {
+  private void writeUpTo(long end) throws IOException {
     for (Piece piece : pieces) {
-      if (written < piece.end() && piece.end() <= end) {
+      if (piece.end() <= end) {
         write(piece);
       }
     }
   }
 
   private void write(Piece piece) throws IOException {
-    if (failure != null) {
-      throw failure;
+    long from = written.get();
+    if (from >= piece.end()) {
+      return;
+    }
+    IOException earlier = failure;
+    if (earlier != null) {
+      throw earlier;
     }
     if (!piece.chunk().retain()) {
+      if (written.get() >= piece.end()) {
+        return; // the append loop has written and evicted it meanwhile
+      }
       throw closed();
     }
     try {
-      file.write(piece.bytes(written, piece.end()), written);
-      written = piece.end();
+      file.write(piece.bytes(from, piece.end()), from);
+      written.accumulateAndGet(piece.end(), Math::max);
     } catch (IOException e) {
       failure = e;
       throw e;
@@ -104,9 +138,18 @@ public final class WriteBehindFile implements LogFile {
   }
 
   /** Writes the pending bytes and forgets their chunks. Append loop. */
-  synchronized void detachAll() throws IOException {
-    writePending();
+  void detachAll() throws IOException {
+    writeUpTo(Long.MAX_VALUE);
     pieces = List.of();
+  }
+
+  /**
+   * Writes the pending bytes, and waits for a flush loop that is still repeating some. Nothing is
+   * written after that until the next append. Append loop.
+   */
+  @Internal
+  public synchronized void finishWrites() throws IOException {
+    detachAll();
   }
 
   /** Must be called before a chunk is released. Append loop. */
@@ -115,7 +158,7 @@ public final class WriteBehindFile implements LogFile {
     for (Piece piece : now) {
       if (piece.chunk() == chunk && piece.end() == last(now).end()) {
         detachAll();
-      } else if (piece.chunk() == chunk && piece.end() > written) {
+      } else if (piece.chunk() == chunk) {
         writeUpTo(piece.end());
       }
     }
@@ -134,9 +177,9 @@ public final class WriteBehindFile implements LogFile {
     return new IOException("the log was closed before its newest records were written");
   }
 
-  /** A {@link #slice} that ends here or earlier needs no write. */
+  /** A {@link #slice} that ends here or earlier needs no copy. */
   public long writtenEnd() {
-    return pieces.isEmpty() ? Long.MAX_VALUE : written;
+    return pieces.isEmpty() ? Long.MAX_VALUE : written.get();
   }
 
   @Override
@@ -148,7 +191,7 @@ public final class WriteBehindFile implements LogFile {
   @Override
   public int read(ByteBuffer into, long position, int needed) throws IOException {
     List<Piece> now = pieces;
-    long pending = written; // read second: not older than the pieces
+    long pending = written.get(); // read second: not older than the pieces
     int total = 0;
     for (Piece piece : now) {
       long next = position + total;
@@ -180,10 +223,15 @@ public final class WriteBehindFile implements LogFile {
 
   @Override
   public Records slice(long position, int length) throws IOException {
-    if (position + length > writtenEnd()) {
-      writePending();
+    if (position + length <= writtenEnd()) {
+      return file.slice(position, length);
     }
-    return file.slice(position, length);
+    // Rare, because readers get pending bytes from the tail cache.
+    ByteBuffer copy = ByteBuffer.allocate(length);
+    if (read(copy, position) < length) {
+      throw closed();
+    }
+    return MemoryRecords.wrap(copy.flip());
   }
 
   @Override
@@ -194,7 +242,7 @@ public final class WriteBehindFile implements LogFile {
 
   @Override
   public void truncate(long size) throws IOException {
-    detachAll();
+    finishWrites();
     file.truncate(size);
   }
 
