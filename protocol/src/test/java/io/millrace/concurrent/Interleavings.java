@@ -3,10 +3,12 @@ package io.millrace.concurrent;
 import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jetbrains.kotlinx.lincheck.strategy.TimeoutFailure;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckAssertionError;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * Model checking for the lock-free classes. Lincheck runs their real code and decides at each
@@ -56,6 +58,31 @@ public final class Interleavings {
       System.err.println("Exploring again after a timeout: " + e);
       Lincheck.runConcurrentTest(scaled(invocations), program);
     }
+  }
+
+  /** Explores a race. Each interleaving gets a new state. */
+  public static void exploreRace(int invocations, Callable<TwoActors> newRace) {
+    explore(invocations, () -> runOnce(newRace));
+  }
+
+  private static void runOnce(Callable<TwoActors> newRace) {
+    try {
+      TwoActors race = shared(newRace.call());
+      inParallel(unchecked(race::first), unchecked(race::second));
+      race.verify();
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static Runnable unchecked(Executable actor) {
+    return () -> {
+      try {
+        actor.execute();
+      } catch (Throwable e) {
+        throw new AssertionError(e);
+      }
+    };
   }
 
   /** This run's share of the invocations that the nightly run makes. */

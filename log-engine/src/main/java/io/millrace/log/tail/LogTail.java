@@ -60,12 +60,16 @@ public final class LogTail {
     int wanted = (int) Math.min(capacity, Math.max(FIRST_CAPACITY, cache.fairChunkBytes()));
     TailChunk chunk = new TailChunk(firstOffset, Math.max(wanted, size));
     capacity = (int) Math.min(Integer.highestOneBit(chunk.capacity()) * 2L, LARGEST_CAPACITY);
+    add(chunk);
+    return chunk;
+  }
+
+  void add(TailChunk chunk) {
     TailChunk[] next = Arrays.copyOf(chunks, chunks.length + 1);
     next[chunks.length] = chunk;
     publish(next);
     current = chunk;
     cache.add(this, chunk);
-    return chunk;
   }
 
   private void publish(TailChunk[] next) {

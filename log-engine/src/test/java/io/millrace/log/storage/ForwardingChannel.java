@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.ReadableByteChannel;
-import java.nio.channels.WritableByteChannel;
 import java.util.function.Consumer;
 
 /** Reports the name of each positional call, and then passes the call on to a real channel. */
-final class ForwardingChannel extends FileChannel {
+final class ForwardingChannel extends UnsupportedChannel {
   private final FileChannel real;
   private final Consumer<String> beforeCall;
 
@@ -26,29 +23,9 @@ final class ForwardingChannel extends FileChannel {
   }
 
   @Override
-  public int read(ByteBuffer into) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public long read(ByteBuffer[] into, int offset, int length) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
   public int write(ByteBuffer from, long position) throws IOException {
     beforeCall.accept("write");
     return real.write(from, position);
-  }
-
-  @Override
-  public int write(ByteBuffer from) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public long write(ByteBuffer[] from, int offset, int length) {
-    throw new UnsupportedOperationException();
   }
 
   @Override
@@ -73,37 +50,6 @@ final class ForwardingChannel extends FileChannel {
   public MappedByteBuffer map(MapMode mode, long position, long size) throws IOException {
     beforeCall.accept("map");
     return real.map(mode, position, size);
-  }
-
-  @Override
-  public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-    beforeCall.accept("read");
-    return real.transferTo(position, count, target);
-  }
-
-  @Override
-  public long transferFrom(ReadableByteChannel from, long position, long count) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public long position() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public FileChannel position(long position) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public FileLock lock(long position, long size, boolean shared) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public FileLock tryLock(long position, long size, boolean shared) {
-    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -1,0 +1,52 @@
+package io.millrace.log.producer;
+
+import static io.millrace.concurrent.Interleavings.check;
+
+import io.millrace.concurrent.BudgetUser;
+import io.millrace.concurrent.HeapBudget;
+import io.millrace.concurrent.Interleavings;
+import io.millrace.concurrent.TwoActors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A log is deleted during an append, and another log of its topic is counted meanwhile. */
+@Tag("thorough")
+final class ProducerMemoryConcurrencyTest {
+
+  @Test
+  void release_whileProducersAreAdded_leavesOnlyTheOtherLogInTheBudget() {
+    Interleavings.exploreRace(1_500, Releasing::new);
+  }
+
+  static final class Releasing implements TwoActors {
+    /** A user is notable from 100 bytes on. */
+    private final HeapBudget budget = new HeapBudget("producers", 10_000);
+
+    private final ProducerMemory deleted = new ProducerMemory();
+    private final ProducerMemory other = new ProducerMemory();
+
+    Releasing() {
+      deleted.countIn(budget, "orders");
+      other.countIn(budget, "orders");
+      deleted.add(200);
+    }
+
+    @Override
+    public void first() {
+      deleted.add(30);
+      other.add(150);
+    }
+
+    @Override
+    public void second() {
+      deleted.release();
+    }
+
+    @Override
+    public void verify() {
+      check(budget.used() == 150, "the total is wrong");
+      check(budget.usedBy(BudgetUser.topic("orders")) == 150, "the topic's share is wrong");
+      check(budget.largestUser().isPresent(), "the topic is not notable");
+    }
+  }
+}
