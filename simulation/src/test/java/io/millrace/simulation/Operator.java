@@ -354,7 +354,7 @@ final class Operator {
         new Content(new TreeMap<>(), new TreeSet<>(), log.logStartOffset(), log.lastStableOffset());
     for (long next = replica.records().startOffset(); next < log.highWatermark(); ) {
       boolean isStable = next < log.lastStableOffset();
-      if (!(read(replica.records(), next, isStable) instanceof LogRead.Data data)
+      if (!(read(replica, next, isStable) instanceof LogRead.Data data)
           || data.nextOffset() == next) {
         return null;
       }
@@ -378,13 +378,16 @@ final class Operator {
     return log.isOffline() || log.damage() != null ? null : content;
   }
 
-  private LogRead read(TieredReads records, long offset, boolean committed) {
+  private LogRead read(ReplicatedPartition replica, long offset, boolean committed) {
+    TieredReads records = replica.records();
     if (!records.isRemote(offset)) {
       return records.readAtRandom(offset, 1 << 20, committed);
     }
     cluster.rareStates().reach(READ_FROM_STORE);
     records.load(offset, 1 << 12);
-    return records.read(offset, 1 << 12, Long.MAX_VALUE, true, committed);
+    // The read goes on in the local log if the store has nothing from this offset on.
+    long end = committed ? replica.log().lastStableOffset() : replica.log().highWatermark();
+    return records.read(offset, 1 << 12, end, true, committed);
   }
 
   private long now() {

@@ -135,6 +135,23 @@ class RareFaultsSimulationTest {
         });
   }
 
+  @Test
+  void diskThatIsNewerThanTheBackup_doesNotPassForRestored_afterACleanStop() {
+    play(
+        incident -> {
+          KvView backup = incident.life.store();
+          incident.life.disasters.replaceDisk(incident.life.machine(2));
+          incident.life.repair();
+          incident.create(1, 2);
+          incident.write(3);
+          incident.stop(2);
+          incident.life.loseLeader();
+          incident.life.machines.forEach(machine -> machine.hold(false));
+          incident.life.disasters.recoverAndCheckNames(backup, true, Set.of(), Set.of());
+          incident.write(1);
+        });
+  }
+
   private static void play(Consumer<Incident> steps) {
     Seeds.oneIn(8).forEach(seed -> Incident.play(seed, steps));
   }

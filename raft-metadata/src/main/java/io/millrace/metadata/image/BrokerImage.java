@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
+import java.util.function.LongPredicate;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ public record BrokerImage(
     BrokerStorage storage,
     Membership membership,
     @Nullable SlowMark slowMark) {
+
+  /** The incarnation of a registration that a recovery of the quorum has written. */
+  @Internal public static final Uuid NO_PROCESS = Uuid.ZERO;
 
   public BrokerImage {
     endpoints = List.copyOf(endpoints);
@@ -161,5 +166,15 @@ public record BrokerImage(
         nowStorage,
         nowMembership,
         slowMark);
+  }
+
+  /**
+   * Whether a process has registered as this broker since the quorum was last recovered.
+   *
+   * @param isFromBeforeRecovery tests a revision
+   */
+  @Internal
+  public boolean hasRunSinceRecovery(LongPredicate isFromBeforeRecovery) {
+    return !incarnation.equals(NO_PROCESS) && !isFromBeforeRecovery.test(epoch);
   }
 }

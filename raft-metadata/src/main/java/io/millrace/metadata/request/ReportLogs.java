@@ -149,11 +149,14 @@ public record ReportLogs(
     return firstStart() != null && (hasDiverged() || notes.followsDivergence());
   }
 
-  /** Replaces the directory of the broker's registration with the reported one. */
+  /**
+   * Replaces the directory of the broker's registration with the reported one. The write gives the
+   * registration a new epoch, which must not pass for a run that the broker's disks have missed.
+   */
   @Internal
   public MetadataChange withItsDirectory(BrokerImage old) {
     return MetadataChange.put(
-        new BrokerRecord(old.id(), old.incarnation(), directory, old.rack(), old.endpoints()));
+        new BrokerRecord(old.id(), BrokerImage.NO_PROCESS, directory, old.rack(), old.endpoints()));
   }
 
   @Nullable FirstStart firstStart() {
