@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.api.Internal;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param records the offsets between the log's start and end
  * @param sinceMs when the log was set aside
  * @param expiry null if the log stays until someone purges it
- * @param isDamaged known only after {@link LogManager#setAsideEnds} has read the log
+ * @param extent null until {@link LogManager#setAsideEnds} has read the log
  */
 @Internal
 public record SetAsideLog(
@@ -26,7 +27,7 @@ public record SetAsideLog(
     long endOffset,
     long sinceMs,
     @Nullable Expiry expiry,
-    boolean isDamaged) {
+    @Nullable LogExtent extent) {
 
   /**
    * Marks a superseded log that is kept only as a precaution, and may be erased without a purge.
@@ -35,6 +36,11 @@ public record SetAsideLog(
    * @param lastEpoch the leader epoch of its last record
    */
   public record Expiry(Uuid topicId, int lastEpoch) {}
+
+  /** False while the log has not been read. */
+  public boolean isDamaged() {
+    return extent != null && !extent.intact();
+  }
 
   public long startOffset() {
     return endOffset - records;

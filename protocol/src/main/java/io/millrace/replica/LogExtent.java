@@ -36,6 +36,12 @@ public record LogExtent(
     return new LogExtent(end, lastEpoch, end, 0, 0, Map.of(), intact);
   }
 
+  /** The same log, with the facts that show whether its last epoch is a dead end. */
+  public LogExtent with(long lastEpochStart, long highWatermark) {
+    return new LogExtent(
+        end, lastEpoch, lastEpochStart, Math.min(highWatermark, end), start, earlierEpochs, intact);
+  }
+
   /** The same log, if its high watermark no longer says what is committed. */
   public LogExtent withoutHighWatermark() {
     return new LogExtent(end, lastEpoch, lastEpochStart, 0, start, earlierEpochs, intact);

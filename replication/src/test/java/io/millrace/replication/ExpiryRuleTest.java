@@ -67,6 +67,6 @@ class ExpiryRuleTest {
         1,
         sinceMs,
         expiry,
-        false);
+        null);
   }
 }

@@ -71,7 +71,8 @@ final class RecoveryCheck implements NodeService {
 
   private ReportLogs report(Map<TopicPartitionId, EpochEnd> aside) {
     BrokerImage self = quorum.image().cluster().broker(context.nodeId());
-    boolean isFirstStart = self == null || !self.hasRunSinceRecovery(quorum.metadata()::isFromBeforeRecovery);
+    boolean isFirstStart =
+        self == null || !self.hasRunSinceRecovery(quorum.metadata()::isFromBeforeRecovery);
     if (isFirstStart) {
       requireSpace(logs);
     }

@@ -93,7 +93,9 @@ record StartEvidence(
     ClusterImage cluster = image.cluster();
     BrokerImage self = cluster.broker(nodeId);
     Run lastRun =
-        self != null && self.directory().equals(registeredAs) && self.hasRunSinceRecovery(isFromBeforeRecovery)
+        self != null
+                && self.directory().equals(registeredAs)
+                && self.hasRunSinceRecovery(isFromBeforeRecovery)
             ? new Run(self.epoch(), self.incarnation())
             : null;
     return DirectoryRule.judge(

@@ -277,7 +277,8 @@ final class BrokerRun {
     Map<TopicPartitionId, EpochEnd> kept = logs.keptEnds();
     BrokerImage self = image().cluster().broker(node.id);
     ReportLogs report =
-        new LogInventory(logs, kept, self == null || !self.hasRunSinceRecovery(this::isFromBeforeRecovery))
+        new LogInventory(
+                logs, kept, self == null || !self.hasRunSinceRecovery(this::isFromBeforeRecovery))
             .report(
                 node.id,
                 rules.directoryId(),

@@ -42,7 +42,9 @@ final class DuplicateLogs {
     @Override
     public LogExtent extent() {
       LogExtent found = catalog.extentOf(log);
-      return found == null ? LogExtent.endingAt(-1, log.note().endOffset(), false) : found;
+      return found == null
+          ? LogExtent.endingAt(-1, log.note().endOffset(), false)
+          : found.withoutHighWatermark();
     }
 
     @Override

@@ -340,7 +340,6 @@ final class SetAsideLogs {
         LOG.debug("cannot measure a set-aside log path={}", log.directory(), e);
       }
     }
-    LogExtent extent = entry.extent;
     return new SetAsideLog(
         log.id(),
         log.hasName(),
@@ -351,7 +350,7 @@ final class SetAsideLogs {
         log.note().endOffset(),
         log.note().sinceMs(),
         log.note().expiry(),
-        extent != null && !extent.intact());
+        entry.extent);
   }
 
   private long bytesIn(String path) throws IOException {

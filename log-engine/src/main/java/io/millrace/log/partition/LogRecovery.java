@@ -240,7 +240,10 @@ public final class LogRecovery {
     closeSegments();
     boolean isIntact =
         log.damage() == null && !lacksStart && firstStoredOffset(log.segments()) <= log.logStart();
-    return LogExtent.endingAt(log.epochs().latest(), log.logEnd(), isIntact);
+    List<LeaderEpochs.Start> epochs = log.epochs().starts();
+    long lastEpochStart = epochs.isEmpty() ? log.logEnd() : epochs.get(epochs.size() - 1).offset();
+    return LogExtent.endingAt(log.epochs().latest(), log.logEnd(), isIntact)
+        .with(lastEpochStart, log.highWatermark());
   }
 
   private void closeSegments() {

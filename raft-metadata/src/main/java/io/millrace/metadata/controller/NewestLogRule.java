@@ -10,6 +10,8 @@ import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogComparator;
+import io.millrace.replica.LogExtent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -103,6 +105,17 @@ record NewestLogRule(
     return ends;
   }
 
+  private Map<Integer, LogExtent> extents(Uuid topicId, int partition) {
+    Map<Integer, LogExtent> extents = new TreeMap<>();
+    ends(topicId, partition)
+        .forEach(
+            (id, end) -> {
+              LogExtent full = requireNonNull(reports.get(id)).extentOf(topicId, partition);
+              extents.put(id, full == null ? end.extent() : full);
+            });
+    return extents;
+  }
+
   /** Whether a broker has reported with the disks that the metadata know. */
   boolean keptItsDisks(int id) {
     ReportLogs report = reports.get(id);
@@ -112,10 +125,7 @@ record NewestLogRule(
 
   private Choice choose(Uuid topicId, PartitionImage old) {
     Map<Integer, LogEnd> ends = LogEnd.withInferredEpochs(ends(topicId, old.partition()));
-    List<Integer> winners =
-        List.copyOf(
-            LogEnd.best(
-                ends, id -> !requireNonNull(reports.get(id)).isDamaged(topicId, old.partition())));
+    List<Integer> winners = List.copyOf(LogComparator.best(extents(topicId, old.partition())));
     LogEnd newest = winners.isEmpty() ? LogEnd.EMPTY : requireNonNull(ends.get(winners.get(0)));
     List<Integer> best = alike(winners, topicId, old);
     List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));

@@ -1,9 +1,9 @@
 package io.millrace.metadata.image;
 
 import io.millrace.api.Internal;
-import java.util.function.LongPredicate;
 import io.millrace.protocol.Uuid;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**

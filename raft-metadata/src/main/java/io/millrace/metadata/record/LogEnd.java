@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * Where the log of a replica ends.
@@ -26,8 +25,8 @@ public record LogEnd(int epoch, long offset) implements Comparable<LogEnd> {
    * @param ends by broker
    */
   @Internal
-  public static Set<Integer> best(Map<Integer, LogEnd> ends, IntPredicate isIntact) {
-    return LogComparator.best(extentsOf(ends, isIntact));
+  public static Set<Integer> best(Map<Integer, LogEnd> ends) {
+    return LogComparator.best(extentsOf(ends));
   }
 
   /**
@@ -37,28 +36,29 @@ public record LogEnd(int epoch, long offset) implements Comparable<LogEnd> {
    */
   @Internal
   public static Map<Integer, LogEnd> withInferredEpochs(Map<Integer, LogEnd> ends) {
-    Collection<LogExtent> all = extentsOf(ends, broker -> true).values();
+    Collection<LogExtent> all = extentsOf(ends).values();
     Map<Integer, LogEnd> inferred = new TreeMap<>(ends);
     inferred.replaceAll(
-        (broker, end) -> new LogEnd(LogComparator.epochOf(end.extent(true), all), end.offset));
+        (broker, end) -> new LogEnd(LogComparator.epochOf(end.extent(), all), end.offset));
     return inferred;
   }
 
   /** Whether this log would win a comparison with the other log alone. */
   @Internal
   public boolean isBetterThan(LogEnd other) {
-    return LogComparator.isBetter(extent(true), other.extent(true));
+    return LogComparator.isBetter(extent(), other.extent());
   }
 
-  private static Map<Integer, LogExtent> extentsOf(
-      Map<Integer, LogEnd> ends, IntPredicate isIntact) {
+  private static Map<Integer, LogExtent> extentsOf(Map<Integer, LogEnd> ends) {
     Map<Integer, LogExtent> extents = new TreeMap<>();
-    ends.forEach((broker, end) -> extents.put(broker, end.extent(isIntact.test(broker))));
+    ends.forEach((broker, end) -> extents.put(broker, end.extent()));
     return extents;
   }
 
-  private LogExtent extent(boolean isIntact) {
-    return LogExtent.endingAt(epoch, offset, isIntact);
+  /** A log with this end, of which nothing else is known. */
+  @Internal
+  public LogExtent extent() {
+    return LogExtent.endingAt(epoch, offset, true);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,14 +71,18 @@ public record ReportLogs(
    * @param name empty if no log of the topic has a readable one
    * @param unreadable the partitions whose logs cannot be opened
    * @param newestMs the highest timestamp in the open logs; 0 if it is unknown
-   * @param damaged the partitions whose logs can be opened, but have damage
+   * @param extents of the logs that can be opened, by partition; empty from release 1.3.0
    */
   @Internal
   public record Topic(
-      String name, Use use, List<Integer> unreadable, long newestMs, List<Integer> damaged) {
+      String name,
+      Use use,
+      List<Integer> unreadable,
+      long newestMs,
+      Map<Integer, LogExtent> extents) {
 
     public Topic(String name, Use use, List<Integer> unreadable, long newestMs) {
-      this(name, use, unreadable, newestMs, List.of());
+      this(name, use, unreadable, newestMs, Map.of());
     }
   }
 
@@ -116,11 +121,11 @@ public record ReportLogs(
     return !details.allDisksWork() || (topic != null && topic.unreadable().contains(partition));
   }
 
-  /** Whether the broker has reported the end of a log in which it has found damage. */
+  /** Null if the broker has no such log, or has reported only its end. */
   @Internal
-  public boolean isDamaged(Uuid topicId, int partition) {
+  public @Nullable LogExtent extentOf(Uuid topicId, int partition) {
     Topic topic = details == null ? null : details.topics().get(topicId);
-    return topic != null && topic.damaged().contains(partition);
+    return topic == null ? null : topic.extents().get(partition);
   }
 
   @Internal

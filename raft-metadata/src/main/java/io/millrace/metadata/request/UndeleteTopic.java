@@ -124,7 +124,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
   static List<Integer> withNewestLog(List<Integer> replicas, Map<Integer, LogEnd> logs) {
     Map<Integer, LogEnd> ends = new HashMap<>(logs);
     ends.keySet().retainAll(replicas);
-    return replicas.stream().filter(LogEnd.best(ends, broker -> true)::contains).toList();
+    return replicas.stream().filter(LogEnd.best(ends)::contains).toList();
   }
 
   private Result check(String name, MetadataImage image, DecisionContext context) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,15 +108,29 @@ class NewestLogRuleTest {
   @Test
   void equalEndsAfterADivergence_favourAnIntactLog() {
     var old = new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2, 3), -1, 5, 5);
-    var topic = new ReportLogs.Topic("t", ReportLogs.Use.DELETED, List.of(), 0, List.of(0));
-    var details = new ReportLogs.Details(true, Map.of(TOPIC.id(), topic), Map.of(), null);
-    var ends = Map.of(TOPIC.id(), Map.of(0, new LogEnd(5, 10)));
-    reports.put(1, new ReportLogs(1, Uuid.ZERO, true, ends, Map.of(), details));
+    reportExtent(1, LogExtent.endingAt(5, 10, false));
     report(2, new LogEnd(5, 10));
     report(3, new LogEnd(5, 10));
     var diverged = new NewestLogRule(rule().cluster(), reports, 1_000, true);
 
     assertThat(diverged.choose(TOPIC.id(), List.of(old)).get(0).state().isr()).containsExactly(2);
+  }
+
+  @Test
+  void committedRecordsOfAnOlderEpoch_winAgainstANewerEpochThatWasNeverCommitted() {
+    var old = new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2, 3), -1, 3, 3);
+    reportExtent(1, LogExtent.endingAt(4, 35, true).with(33, 33));
+    reportExtent(2, LogExtent.endingAt(4, 35, true).with(33, 33));
+    reportExtent(3, LogExtent.endingAt(3, 35, true).with(30, 35));
+
+    assertThat(rule().choose(TOPIC.id(), List.of(old)).get(0).state().isr()).containsExactly(3);
+  }
+
+  private void reportExtent(int broker, LogExtent log) {
+    var topic = new ReportLogs.Topic("t", ReportLogs.Use.OPEN, List.of(), 0, Map.of(0, log));
+    var details = new ReportLogs.Details(true, Map.of(TOPIC.id(), topic), Map.of(), null);
+    var ends = Map.of(TOPIC.id(), Map.of(0, new LogEnd(log.lastEpoch(), log.end())));
+    reports.put(broker, new ReportLogs(broker, Uuid.ZERO, true, ends, Map.of(), details));
   }
 
   private void report(int broker, LogEnd... partitions) {

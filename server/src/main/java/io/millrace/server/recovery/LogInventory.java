@@ -14,6 +14,7 @@ import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportLogs.Topic;
 import io.millrace.metadata.request.ReportLogs.Use;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class LogInventory {
   private final Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
+  private final Map<Uuid, Map<Integer, LogExtent>> extents = new HashMap<>();
   private final Map<Uuid, Topic> topics = new HashMap<>();
   private final Map<Uuid, Map<Integer, LogSample>> samples = new HashMap<>();
   private final boolean isFirstStart;
@@ -44,21 +46,14 @@ public final class LogInventory {
             log.id(),
             log.hasName() ? log.id().topic() : "",
             log.reason() == SetAsideLog.Reason.DELETED ? Use.DELETED : Use.SET_ASIDE,
-            readable(aside.getOrDefault(log.id(), EpochEnd.UNKNOWN)),
-            log.isDamaged(),
+            aside.containsKey(log.id()) ? log.extent() : null,
             0);
       }
     }
     for (PartitionLog log : logs.logs()) {
-      LogEnd end = log.isOffline() ? null : endOf(log);
-      boolean isRead = end != null && isFirstStart;
-      add(
-          log.id(),
-          log.id().topic(),
-          Use.OPEN,
-          end,
-          log.damage() != null,
-          isRead ? newestMs(log) : 0);
+      LogExtent extent = log.isOffline() ? null : extentOf(log);
+      boolean isRead = extent != null && isFirstStart;
+      add(log.id(), log.id().topic(), Use.OPEN, extent, isRead ? newestMs(log) : 0);
       LogSample sample = isRead ? LogSampler.sample(log) : null;
       if (sample != null) {
         samples
@@ -66,7 +61,7 @@ public final class LogInventory {
             .put(log.id().partition(), sample);
       }
     }
-    logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, true, 0));
+    logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, 0));
   }
 
   /**
@@ -102,22 +97,19 @@ public final class LogInventory {
   }
 
   /**
-   * @param end null if the log cannot be read
+   * @param extent null if the log cannot be read
    */
   private void add(
-      TopicPartitionId id,
-      String name,
-      Use use,
-      @Nullable LogEnd end,
-      boolean isDamaged,
-      long newestMs) {
-    if (end != null) {
-      ends.computeIfAbsent(id.topicId(), topic -> new HashMap<>()).put(id.partition(), end);
+      TopicPartitionId id, String name, Use use, @Nullable LogExtent extent, long newestMs) {
+    Map<Integer, LogExtent> readable =
+        extents.computeIfAbsent(id.topicId(), any -> new HashMap<>());
+    if (extent != null && readable.putIfAbsent(id.partition(), extent) == null) {
+      ends.computeIfAbsent(id.topicId(), topic -> new HashMap<>())
+          .put(id.partition(), new LogEnd(extent.lastEpoch(), extent.end()));
     }
-    List<Integer> unreadable = end == null ? List.of(id.partition()) : List.of();
-    List<Integer> damaged = end != null && isDamaged ? List.of(id.partition()) : List.of();
+    List<Integer> unreadable = extent == null ? List.of(id.partition()) : List.of();
     topics.merge(
-        id.topicId(), new Topic(name, use, unreadable, newestMs, damaged), LogInventory::merge);
+        id.topicId(), new Topic(name, use, unreadable, newestMs, readable), LogInventory::merge);
   }
 
   private static Topic merge(Topic one, Topic other) {
@@ -126,24 +118,24 @@ public final class LogInventory {
         Stream.of(one.use(), other.use()).min(Comparator.naturalOrder()).orElseThrow(),
         Stream.concat(one.unreadable().stream(), other.unreadable().stream()).toList(),
         Math.max(one.newestMs(), other.newestMs()),
-        Stream.concat(one.damaged().stream(), other.damaged().stream()).toList());
+        one.extents());
   }
 
-  private static @Nullable LogEnd readable(EpochEnd end) {
-    return end.equals(EpochEnd.UNKNOWN) ? null : new LogEnd(end.epoch(), end.endOffset());
+  private static LogExtent extentOf(PartitionLog log) {
+    long end = log.logEndOffset();
+    int epoch = end == 0 ? -1 : epochOfLastRecord(log);
+    long epochStart = epoch > 0 ? log.endOffsetForEpoch(epoch - 1).endOffset() : -1;
+    return LogExtent.endingAt(epoch, end, log.damage() == null)
+        .with(Math.max(log.logStartOffset(), epochStart), log.highWatermark());
   }
 
   /** A leader notes its epoch before it has written anything, and that does not count. */
-  private static LogEnd endOf(PartitionLog log) {
+  private static int epochOfLastRecord(PartitionLog log) {
     long end = log.logEndOffset();
     EpochEnd previous = log.endOffsetForEpoch(log.latestEpoch() - 1);
-    return end == 0
-        ? LogEnd.EMPTY
-        : new LogEnd(
-            previous.endOffset() == end && end > log.logStartOffset()
-                ? previous.epoch()
-                : log.latestEpoch(),
-            end);
+    return previous.endOffset() == end && end > log.logStartOffset()
+        ? previous.epoch()
+        : log.latestEpoch();
   }
 
   private static long newestMs(PartitionLog log) {
