@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,9 +60,31 @@ class DuplicateLogsTest {
     assertOnlyTheNewerLogHasTheId();
   }
 
-  @Test
-  void outdatedLog_doesNotStandInForADamagedOne() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void staleEntryOfAMovedLog_doesNotDisplaceThatLog(boolean isAside) throws IOException {
     write(fixture.disk, false, "a");
+    fixture.manager.shutdown();
+    fixture.run();
+    for (String file : fixture.disk.list("orders-3")) {
+      fixture.disk.delete("orders-3/" + file);
+    }
+    fixture.disk.delete("orders-3");
+    write(second, isAside, "a", "b");
+
+    start(fixture.disk, second);
+    fixture.manager.keep(ID);
+    fixture.run();
+    fixture.log = fixture.manager.getOrCreate(ID, fixture.config, false);
+
+    assertThat(fixture.values()).containsExactly("a", "b");
+    assertThat(fixture.manager.setAsideLogs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void outdatedLog_doesNotStandInForADamagedOne(boolean isAside) throws IOException {
+    write(fixture.disk, isAside, "a");
     write(second, false, "a", "b");
     fixture.manager.shutdown();
     fixture.run();
@@ -73,7 +94,9 @@ class DuplicateLogsTest {
 
     assertThat(fixture.manager.log(ID)).isNull();
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
-    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    assertThat(fixture.manager.setAsideLogs())
+        .singleElement()
+        .returns(SetAsideLog.Reason.SUPERSEDED, SetAsideLog::reason);
   }
 
   private void assertOnlyTheNewerLogHasTheId() {

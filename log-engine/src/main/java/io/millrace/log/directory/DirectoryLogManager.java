@@ -200,10 +200,9 @@ public final class DirectoryLogManager implements LogManager {
   /** A log that is missing in one directory may have been moved to another. */
   private void forgetMovedLogs(boolean areInUse) {
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
-      SegmentedLog open = log(id);
       if (unopened.get(id) instanceof Refused refused
-          && open != null
-          && (areInUse || !DuplicateLogs.supersedeIfBehind(holderOf(open), open, refused))) {
+          && directories.stream()
+              .anyMatch(one -> DuplicateLogs.isMovedTo(one.runtime(), id, refused, areInUse))) {
         refused.runtime().forget(id);
         unopened.remove(id);
       }

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.SetAsideDirectory.Key;
 import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -9,6 +10,7 @@ import io.millrace.replica.LogExtent;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leaves a node with one log of each replica when a directory opens. A replica has two logs if it
@@ -76,19 +78,36 @@ final class DuplicateLogs {
   }
 
   /**
-   * Keeps an outdated log from standing in for a log that another directory could not recover. Call
-   * before the service begins.
+   * Whether another directory has a log, open or set aside, that may be the refused log after a
+   * move. A log that ends too early for that is superseded, so that it cannot stand in.
    *
-   * @return false if the open log may be the refused log, which was moved
+   * @param isInUse whether replicas may already be using the open logs
    */
-  static boolean supersedeIfBehind(DirectoryRuntime holder, SegmentedLog log, Refused refused) {
+  static boolean isMovedTo(
+      DirectoryRuntime other, TopicPartitionId id, Refused refused, boolean isInUse) {
+    Copy copy = copyIn(other.catalog(), id);
+    if (copy == null || (copy instanceof Closed && other.equals(refused.runtime()))) {
+      return false;
+    }
     OffsetsCheckpoint.Entry known = refused.known();
     boolean isBehind =
-        known != null && known.id().equals(log.id()) && log.logEndOffset() < known.recoveryPoint();
-    if (isBehind && holder.isOnline()) {
-      supersedeOrFail(new Open(holder.catalog(), log), holder);
+        !(isInUse && copy instanceof Open)
+            && known != null
+            && known.id().equals(id)
+            && copy.extent().end() < known.recoveryPoint();
+    if (isBehind && other.isOnline()) {
+      supersedeOrFail(copy, other);
     }
-    return isBehind;
+    return !isBehind;
+  }
+
+  private static @Nullable Copy copyIn(LogCatalog catalog, TopicPartitionId id) {
+    SegmentedLog open = catalog.log(id.directoryName());
+    if (open != null && open.id().equals(id)) {
+      return new Open(catalog, open);
+    }
+    SetAsideDirectory closed = catalog.setAsideLogs().get(id);
+    return closed == null ? null : new Closed(catalog, closed);
   }
 
   private static void supersedeOrFail(Copy copy, DirectoryRuntime holder) {
