@@ -150,6 +150,7 @@ final class Disasters {
           }
         });
     machine.restore(copy);
+    model.diskRestored();
   }
 
   void replaceDisk(Machine machine) {
@@ -390,6 +391,7 @@ final class Disasters {
     long before = model.acknowledged();
     for (int id : older) {
       life.machine(id).restore(Objects.requireNonNull(snapshot.disks.get(id)));
+      model.diskRestored();
       life.machine(id).release();
     }
     time.runFor(older.isEmpty() ? 0 : random.nextLong(SECOND, 5 * SECOND));

@@ -240,6 +240,15 @@ final class RecordModel {
             displaced().keySet().removeAll(partition.overwritten);
           }
         });
+    allowErasureOfLogs(topicId);
+  }
+
+  /** A restore can put a record back into the log of a topic that was purged since. */
+  void diskRestored() {
+    askedToPurge.forEach(this::allowErasureOfLogs);
+  }
+
+  private void allowErasureOfLogs(Uuid topicId) {
     // A moved log belongs to its topic until its broker has compared it with the leader's.
     displaced().keySet().removeIf(brokers.keysOnDisks(topicId, false));
     owed.askedToPurge(topicId, brokers.keysOnDisks(topicId, true), displaced().keySet());
@@ -406,6 +415,11 @@ final class RecordModel {
     Partition partition = partition(place);
     if (partition.allowsUncleanElection && leader != partition.leader) {
       reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
+      // After an undelete, such an election takes one step, in which the partition is never lost.
+      PartitionImage last = previous.topics().partition(place.topicId(), place.partition());
+      if (last != null && !last.lost() && leader >= 0 && !last.isElectable(leader)) {
+        acceptAnyLeader(partition);
+      }
     }
     if (partition.acceptsAnyLeader && leader != PartitionImage.NO_LEADER) {
       partition.acceptsAnyLeader = false;
@@ -489,13 +503,14 @@ final class RecordModel {
           }
         });
     if (partition.hasLostEveryCopy()) {
-      // Without metadata, nothing shows that an older replica is incomplete.
+      // Without metadata or evidence, nothing shows that the next leader is incomplete.
       excuse(
           Excuse.EVERY_COPY_HARMED,
           place,
           entry -> entry.removedFrom.containsAll(partition.electable),
           true,
-          !kept.contains(place.topicId()));
+          !kept.contains(place.topicId())
+              || partition.harmedSilently.containsAll(partition.electable));
     }
   }
 
