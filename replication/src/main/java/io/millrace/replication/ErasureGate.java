@@ -101,6 +101,14 @@ public final class ErasureGate {
     return ExpiryRule.expiryOf(log.id().topicId(), lastEpoch, state);
   }
 
+  /**
+   * Whether the records that lie before the leader's log start were deleted on purpose. After an
+   * unclean election, the leader may have skipped them because it had lost them.
+   */
+  static boolean trustsLeadersStart(PartitionLog log, PartitionImage state) {
+    return expiryOf(log, state) != null;
+  }
+
   /** The expiry of the records from an offset on, which the leader lacks. */
   static @Nullable Expiry expiryFrom(long offset, PartitionLog log, PartitionImage state) {
     boolean wereCommitted = Math.max(offset, log.logStartOffset()) < log.highWatermark();

@@ -383,17 +383,26 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
             + ". Was it restored from a backup?");
   }
 
+  /**
+   * For a log that ends where the leader's begins. The leader has no epochs left that would show a
+   * divergence. It may have had the marker of a transaction that is open here, or it may have lost
+   * the records that this log has.
+   */
+  private boolean mustStartAgain() {
+    return !isCandidate()
+        && (log.lastStableOffset() < appendedEnd
+            || (log.logStartOffset() < appendedEnd && !ErasureGate.trustsLeadersStart(log, state)));
+  }
+
   private boolean append(FetchedData data) {
     if (data.position().fetchOffset() != appendedEnd) {
       refuse("asked at " + data.position().fetchOffset() + " but the log ends at " + appendedEnd);
       return false;
     }
     if (data.logStartOffset() == appendedEnd
-        && log.lastStableOffset() < appendedEnd
-        && !isCandidate()) {
-      // The leader has deleted the epochs that would show a divergence. Where this log has other
-      // records, it may have had the marker of a transaction, which would then stay open here.
-      restartAt(appendedEnd, false);
+        && mustStartAgain()
+        && !restartAt(appendedEnd, false)) {
+      return false;
     }
     if (pausedForSpace(data)) {
       return false;
@@ -701,7 +710,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
     // A leader refuses a log for its age only after it has found the log's last epoch in its own.
     boolean leaderHasRecords = isOnlyOutdated && log.latestEpoch() <= leaderEpoch;
-    if (!leaderHasRecords && !mayRemoveFrom(leadersLogStart)) {
+    long unaccounted =
+        ErasureGate.trustsLeadersStart(log, state) ? leadersLogStart : log.logStartOffset();
+    if (!leaderHasRecords && !mayRemoveFrom(unaccounted)) {
       return false;
     }
     LOG.info(
@@ -753,7 +764,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     CommonPrefix uploaded =
         CommonPrefix.find(log, epoch -> CompletableFuture.completedFuture(ready.endOfEpoch(epoch)))
             .join();
-    if (!mayRemoveFrom(uploaded.firstUnaccounted())) {
+    boolean trustsStart = ErasureGate.trustsLeadersStart(log, state);
+    if (!mayRemoveFrom(trustsStart ? uploaded.firstUnaccounted() : uploaded.end())) {
       return;
     }
     restart = null;

@@ -173,10 +173,9 @@ final class MovedLogs {
    */
   private CompletableFuture<Verdict> setAsideRest(
       Moved moved, PartitionLog log, CommonPrefix common, PartitionImage state) {
-    // After an unclean election, a late start of the leader's log can be a loss too. A restart of
-    // the leader can hide an election that the topic's config has allowed.
+    // A restart of the leader can hide an unclean election that the topic's config has allowed.
     boolean mayHaveLost =
-        ErasureGate.expiryOf(log, state) == null
+        !ErasureGate.trustsLeadersStart(log, state)
             || (state.replicas().size() == 1
                 && applied.get().allowsUncleanElection(log.id().topic()));
     long from = mayHaveLost ? common.end() : common.firstUnaccounted();

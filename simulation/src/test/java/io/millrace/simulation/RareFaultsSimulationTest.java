@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.request.AlterPartitionReassignments;
+import io.millrace.simulation.Invariants.Place;
 import io.millrace.testing.Seeds;
 import java.util.List;
 import java.util.Set;
@@ -133,6 +134,53 @@ class RareFaultsSimulationTest {
           incident.await(
               "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
         });
+  }
+
+  @Test
+  void movedLog_isKept_ifItFollowsASuccessorThatSkippedItsRecords() {
+    play(
+        incident -> {
+          loseRecordsAfterAMove(incident);
+          var back = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2, 1));
+          incident.ask(
+              new AlterPartitionReassignments(List.of(back), true),
+              () -> incident.state().replicas().contains(1));
+          incident.start(1);
+          incident.await("both are in sync", () -> incident.state().isr().size() == 2);
+          assertThat(incident.life.machine(1).node.setAsideLogs()).hasSize(1);
+        });
+  }
+
+  @Test
+  void movedLog_isKept_ifARecoveryForgetsThatItsSuccessorSkippedRecords() {
+    play(
+        incident -> {
+          KvView backup = incident.life.store();
+          loseRecordsAfterAMove(incident);
+          incident.life.loseLeader();
+          incident.life.machines.forEach(machine -> machine.hold(false));
+          incident.life.disasters.recoverAndCheckNames(backup, false, Set.of(), Set.of());
+          assertThat(incident.life.topics()).isEmpty(); // the end of the life undeletes the topic
+        });
+  }
+
+  /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
+  private static void loseRecordsAfterAMove(Incident incident) {
+    incident.create(1, 1);
+    incident.write(3);
+    var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
+    incident.life.cluster.askUnless(
+        () -> incident.state().leader() == 2, new AlterPartitionReassignments(List.of(move), true));
+    incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+    incident.crash(1);
+    incident.stop(2);
+    incident.removeFirstSegment(2);
+    incident.start(2);
+    incident.pass(2);
+    incident.life.model.acceptLoss(
+        new Place(incident.topic().id(), 0), RecordModel.Content.NONE, true);
+    incident.electUncleanly();
+    incident.write(1);
   }
 
   @Test

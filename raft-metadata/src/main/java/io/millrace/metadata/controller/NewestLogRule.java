@@ -233,7 +233,7 @@ record NewestLogRule(
         those(replicas, id -> empty.contains(id) || old.wiped().contains(id)),
         old.remote(),
         lost,
-        Loss.NONE,
+        Loss.unknownBefore(epoch),
         old.placement());
   }
 

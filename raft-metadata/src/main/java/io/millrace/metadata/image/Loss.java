@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     the topic's config says so
  * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
  *     have been in sync again
- * @param lastUncleanEpoch like {@code uncleanEpoch}, but kept until the quorum is recovered,
- *     because a former replica can return at any time
+ * @param lastUncleanEpoch like {@code uncleanEpoch}, but kept for good, because a former replica
+ *     can return at any time. A recovery of the quorum counts as such an election
  */
 @Internal
 public record Loss(
@@ -25,6 +25,11 @@ public record Loss(
   /** For a partition whose leader was just elected uncleanly. */
   public static Loss since(int uncleanEpoch) {
     return new Loss(null, false, uncleanEpoch, uncleanEpoch);
+  }
+
+  /** For a partition whose elections before this epoch are forgotten, and may have been unclean. */
+  public static Loss unknownBefore(int epoch) {
+    return new Loss(null, false, 0, epoch);
   }
 
   /** Keeps only the knowledge about unclean elections. */

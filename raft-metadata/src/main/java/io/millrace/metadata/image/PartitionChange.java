@@ -30,6 +30,7 @@ public record PartitionChange(
   public boolean isUncleanElection() {
     return before != null
         && after != null
+        && after.hasLeader()
         && after.loss().lastUncleanEpoch() > before.loss().lastUncleanEpoch();
   }
 }

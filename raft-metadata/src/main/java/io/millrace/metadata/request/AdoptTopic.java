@@ -2,6 +2,7 @@ package io.millrace.metadata.request;
 
 import io.millrace.api.Internal;
 import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -90,7 +91,9 @@ public record AdoptTopic(
       Collections.rotate(replicas, -index); // spreads the preferred leaders
       List<Integer> isr = UndeleteTopic.withNewestLog(replicas, ends);
       int epoch = Math.max(firstEpoch, newest.epoch());
-      var state = new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0);
+      var state =
+          new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0)
+              .withLoss(hasNewId ? Loss.NONE : Loss.unknownBefore(firstEpoch));
       boolean mayLackRecords =
           ends.values().stream().anyMatch(end -> end.offset() < 0)
               || !(hasNewId || logs.containsKey(index));
