@@ -221,6 +221,18 @@ public final class DynamicBrokerConfigs {
               + " reserve is 5% of the disk, but at most 512 MiB; 0 turns it off."
               + " No reserve takes more than half of a disk.");
 
+  @Internal
+  public static final ConfigKey<Boolean> FLUSH_TUNING =
+      ConfigKey.bool(
+          "log.flush.tuning.enable", true, "Lets a saturated disk trade latency for throughput.");
+
+  @Internal
+  public static final ConfigKey<Boolean> READ_PACING =
+      ConfigKey.bool(
+          "log.read.pacing.enable",
+          true,
+          "Slows reads of old records while producers wait for the disk.");
+
   /** See {@code MetadataImage.isCordoned}. */
   static final ConfigKey<String> CORDONED =
       new ConfigKey<>(
@@ -268,12 +280,14 @@ public final class DynamicBrokerConfigs {
           CLOCK_HOLD,
           DELETE_GRACE,
           DISK_RESERVE,
+          FLUSH_TUNING,
           HEAL_AFTER,
           MAX_CONNECTIONS,
           ConnectionKeys.PER_IP,
           ConnectionKeys.OVERRIDES,
           ConnectionKeys.CREATION_RATE,
           PRODUCER_EXPIRATION_MS,
+          READ_PACING,
           REBALANCE_DISK_PERCENT,
           REBALANCE_WINDOW,
           REPLICA_FETCHERS,

@@ -3,16 +3,21 @@ package io.millrace.log;
 import io.millrace.api.Internal;
 
 /**
- * What a log directory has made durable in a second.
+ * The records of producers that a disk has made durable in a second.
  *
  * @param journaledBytes the bytes of records that went through the journal, and are written twice
  * @param flushedBytes the bytes of records that were flushed in their own files
  * @param fileFlushes how many flushes those files needed
+ * @param otherBytes what all other work has read and written meanwhile
  * @param isSaturated whether records were queueing for the disk most of the recent time
  */
 @Internal
 public record DiskThroughput(
-    long journaledBytes, long flushedBytes, long fileFlushes, boolean isSaturated) {
+    long journaledBytes,
+    long flushedBytes,
+    long fileFlushes,
+    long otherBytes,
+    boolean isSaturated) {
   public long bytes() {
     return journaledBytes + flushedBytes;
   }

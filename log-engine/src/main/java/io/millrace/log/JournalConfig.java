@@ -1,15 +1,29 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
+import java.util.function.BooleanSupplier;
+
 /**
- * Settings of the journal of each log directory.
+ * Settings of the journal of each log directory, and of the loops that protect its commits.
  *
  * @param bytes {@code log.journal.bytes}: about how much disk space it may use; 0 turns it off
  * @param inlineFlushNanos while flushes of the journal take less than this on average, the append
  *     loop does them itself; 0 for never
+ * @param tunesFlushes {@code log.flush.tuning.enable}
+ * @param pacesReads {@code log.read.pacing.enable}
  */
-public record JournalConfig(long bytes, long inlineFlushNanos) {
+public record JournalConfig(
+    long bytes,
+    long inlineFlushNanos,
+    @Internal BooleanSupplier tunesFlushes,
+    @Internal BooleanSupplier pacesReads) {
 
+  private static final BooleanSupplier ON = () -> true;
   public static final JournalConfig DEFAULT = new JournalConfig(256L << 20, 0);
 
   public static final JournalConfig OFF = new JournalConfig(0, 0);
+
+  public JournalConfig(long bytes, long inlineFlushNanos) {
+    this(bytes, inlineFlushNanos, ON, ON);
+  }
 }

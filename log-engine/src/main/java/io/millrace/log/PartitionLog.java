@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ReadMemory;
@@ -137,6 +138,12 @@ public interface PartitionLog {
    * @return never {@code Duplicate}; {@code Rejected} when the batches do not continue this log
    */
   AppendResult appendAsFollower(MemoryRecords batches);
+
+  /** The same for records that producers may not be waiting for. */
+  @Internal
+  default AppendResult appendAsFollower(MemoryRecords batches, DiskMeter.Work work) {
+    return appendAsFollower(batches);
+  }
 
   /**
    * Appends batches of another cluster under this leader's epoch. They keep their offsets, and
@@ -374,6 +381,12 @@ public interface PartitionLog {
   @Internal
   default DiskSpace space() {
     return new DiskSpace("");
+  }
+
+  /** The load of the log's disk. */
+  @Internal
+  default DiskMeter meter() {
+    return new DiskMeter(Clock.system());
   }
 
   /**

@@ -2,10 +2,12 @@ package io.millrace.replication;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.RateLimit;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.AppendResult;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogManager;
@@ -139,6 +141,7 @@ final class DirectoryMoves {
   private final LogManager logs;
   private final EventLoop loop;
   private final Replicas replicas;
+  private final RateLimit limit;
   private final Map<TopicPartitionId, Move> moves = new LinkedHashMap<>();
   private @Nullable Move active;
 
@@ -150,6 +153,7 @@ final class DirectoryMoves {
     this.logs = logs;
     this.loop = loop;
     this.replicas = replicas;
+    this.limit = new RateLimit(() -> (double) rate(), context.clock());
   }
 
   /** Null if there is no such directory. Visits all logs, so use the result for many moves. */
@@ -418,6 +422,7 @@ final class DirectoryMoves {
         read.thenCompose(
             data -> {
               copied[0] = data.asRecords().sizeInBytes();
+              limit.charge(move.ending ? 0 : copied[0]);
               return copied[0] == 0
                   ? CompletableFuture.completedFuture(null)
                   : append(move, (MemoryRecords) data.asRecords());
@@ -434,11 +439,11 @@ final class DirectoryMoves {
             restart(move); // old records were deleted in the meantime
           } else if (copied[0] > 0
               && (move.ending || copied[0] > most / 2 || move.to.logEndOffset() < end)) {
-            rest(move, restNanos(move, copied[0], end - position, began), rate());
+            rest(move, restNanos(move, end - position, began));
           } else if (move.ending) {
             finish(move);
           } else if (copied[0] == 0 && hasLongUncommittedTail(move.from)) {
-            rest(move, RETRY_NANOS, rate());
+            rest(move, RETRY_NANOS);
           } else {
             end(move);
           }
@@ -456,7 +461,7 @@ final class DirectoryMoves {
     if (move.ending && ++move.shortagesWhileEnding > MAX_SHORTAGES_WHILE_ENDING) {
       giveUp(move, "other reads use all memory");
     } else {
-      rest(move, ReadMemory.RETRY_NANOS, rate());
+      rest(move, ReadMemory.RETRY_NANOS);
     }
   }
 
@@ -465,18 +470,11 @@ final class DirectoryMoves {
     return log.logEndOffset() - log.highWatermark() > MAX_UNCOMMITTED_OFFSETS;
   }
 
-  /** Copies again after a pause, or as soon as the rate has changed. */
-  private void rest(Move move, long nanos, long atRate) {
-    long step = Math.min(nanos, RETRY_NANOS);
-    Runnable next =
-        () -> {
-          if (nanos > step && rate() == atRate) {
-            rest(move, nanos - step, atRate);
-          } else {
-            copy(move);
-          }
-        };
-    loop.schedule(() -> run(move, next), step);
+  /** Copies again after a pause, and when the rate allows that. */
+  private void rest(Move move, long nanos) {
+    long limited = move.ending ? 0 : limit.waitNanos();
+    Runnable next = limited > RETRY_NANOS ? () -> rest(move, 0) : () -> copy(move);
+    loop.schedule(() -> run(move, next), Math.max(nanos, Math.min(limited, RETRY_NANOS)));
   }
 
   private static void read(
@@ -493,6 +491,7 @@ final class DirectoryMoves {
           throw new LogStorageException(failed.reason());
         }
         memory.take(read.asRecords().sizeInBytes());
+        log.meter().count(Work.BACKGROUND, read.asRecords().sizeInBytes());
         answer.complete(
             read instanceof LogRead.Data data
                 ? new LogRead.Data(data.records().toHeap(), data.nextOffset())
@@ -509,7 +508,7 @@ final class DirectoryMoves {
   private static CompletableFuture<Void> append(Move move, MemoryRecords records) {
     return CompletableFuture.supplyAsync(
             () -> {
-              AppendResult result = move.to.appendAsFollower(records);
+              AppendResult result = move.to.appendAsFollower(records, Work.BACKGROUND);
               if (!(result instanceof AppendResult.Appended appended)) {
                 throw new LogStorageException(result.toString());
               }
@@ -530,15 +529,13 @@ final class DirectoryMoves {
    * The pause after each copy step, so that others can use the disks. Zero while producers are
    * faster than the copy.
    */
-  private long restNanos(Move move, long bytes, long missing, long beganNanos) {
-    if (move.ending) {
-      return 0;
-    }
+  private long restNanos(Move move, long missing, long beganNanos) {
     long took = context.clock().monotonicNanos() - beganNanos;
-    long limited = (long) (bytes * 1e9 / rate()) - took;
-    long rest = missing < move.missing ? took : 0;
+    boolean yields = !move.ending && missing < move.missing;
     move.missing = missing;
-    return Math.max(0, Math.max(rest, limited));
+    return yields
+        ? Math.max(move.from.meter().restNanos(took), move.to.meter().restNanos(took))
+        : 0;
   }
 
   private void end(Move move) {

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -14,11 +15,11 @@ import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.follower.FetcherConfig;
 import io.millrace.replication.follower.ReplicaFetcher;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fetchers of this broker: for each leader that it follows, separate ones for each purpose.
@@ -47,10 +48,11 @@ final class FetcherPool {
   private final FetcherConfig config;
   private final Supplier<MetadataImage> image;
   private final ReplicationThrottle throttle;
-  private final ClientActivity clients;
   private final Clock clock;
   private final Map<Slot, ReplicaFetcher> fetchers = new LinkedHashMap<>();
-  private final Map<TopicPartitionId, Assignment> assignments = new HashMap<>();
+
+  /** The loops of the fetchers read it. */
+  private final Map<TopicPartitionId, Assignment> assignments = new ConcurrentHashMap<>();
 
   /** How many fetchers there are for each purpose. Their loops read it. */
   private final Map<Purpose, Integer> counts = new ConcurrentHashMap<>();
@@ -62,7 +64,6 @@ final class FetcherPool {
     this.settings = new BrokerSettings(context.nodeId(), context.image(), Map.of());
     this.topicConfigs = context.topicConfigs();
     this.throttle = context.followerThrottle();
-    this.clients = context.clients();
     this.clock = context.clock();
     this.image = context.image();
     ReplicationConfig replication = context.config();
@@ -127,7 +128,7 @@ final class FetcherPool {
       case FOLLOW -> CopyLimit.NONE;
       case CATCH_UP ->
           new SharedThrottle(
-              throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)), clients);
+              throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)));
       case MOVE -> pace(MovePace.Speed.GENTLE, purpose);
       case URGENT_MOVE -> pace(MovePace.Speed.URGENT, purpose);
     };
@@ -140,8 +141,13 @@ final class FetcherPool {
         id -> throttle.appliesTo(id, config.nodeId()),
         this::isMovedAutomatically,
         clock,
-        clients,
+        this::meterOf,
         () -> counts.getOrDefault(purpose, 0));
+  }
+
+  private @Nullable DiskMeter meterOf(TopicPartitionId id) {
+    Assignment assignment = assignments.get(id);
+    return assignment == null ? null : assignment.target().meter();
   }
 
   private boolean isMovedAutomatically(TopicPartitionId id) {

@@ -5,6 +5,8 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.AppendResult;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
@@ -261,6 +263,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   @Override
+  public DiskMeter meter() {
+    return log.meter();
+  }
+
+  @Override
   public boolean isPaused() {
     return waitingBytes > 0;
   }
@@ -475,7 +482,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   private boolean append(MemoryRecords records) {
-    AppendResult result = log.appendAsFollower(records);
+    boolean isUrgent = purpose == Purpose.CATCH_UP || purpose == Purpose.URGENT_MOVE;
+    Work work = isInSync() ? Work.PRODUCERS : isUrgent ? Work.CATCH_UP : Work.BACKGROUND;
+    AppendResult result = log.appendAsFollower(records, work);
     if (result instanceof AppendResult.Appended appended) {
       appendedEnd = appended.lastOffset() + 1;
       appendedNanos = clock.monotonicNanos();
@@ -791,10 +800,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /** Called when the log's durable end has advanced. */
-  void onDurable(ClientActivity clients) {
+  void onDurable() {
     if (delaysProducers && log.durableEndOffset() >= appendedEnd) {
       delaysProducers = false;
-      clients.noteWrite(appendedNanos);
+      log.meter().answered(appendedNanos);
     }
     tellWhenDurable();
   }

@@ -99,8 +99,8 @@ final class LeaderPartition implements PartitionRole {
     this.tier = tier;
     this.loop = log.appendLoop();
     this.context = context;
-    this.awaitingCommit = new PendingProduces(context.clients());
-    this.awaitingDisk = new PendingProduces(context.clients());
+    this.awaitingCommit = new PendingProduces(log.meter());
+    this.awaitingDisk = new PendingProduces(log.meter());
     this.waiters = waiters;
     this.leaderEpoch = state.leaderEpoch();
     this.epochStartOffset = logEnd;

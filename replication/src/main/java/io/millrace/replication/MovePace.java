@@ -2,14 +2,18 @@ package io.millrace.replication;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.Headroom;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.replication.follower.CopyLimit;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pace at which moved partitions are copied from one leader. The pace rises in steps while both
- * brokers have {@link Headroom}, and falls otherwise. A throttle that an operator has set replaces
+ * disks have {@link Headroom}, and falls otherwise. A throttle that an operator has set replaces
  * the pace.
  *
  * <p>At step 0, fetches are small, and the fetcher pauses for a multiple of the time that a fetch
@@ -37,7 +41,7 @@ final class MovePace implements CopyLimit {
 
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
-  /** A faster copy delays producers more; see docs/design/controller.md. */
+  /** A faster copy delays producers more; see docs/design/pacing.md. */
   enum Speed {
     /** At step 0, producers hardly notice the copy. */
     GENTLE(256 << 10, 3, 2),
@@ -61,11 +65,11 @@ final class MovePace implements CopyLimit {
   private final Predicate<TopicPartitionId> isThrottled;
   private final Predicate<TopicPartitionId> isAutomatic;
   private final Clock clock;
-  private final ClientActivity clients;
+  private final Function<TopicPartitionId, @Nullable DiskMeter> meters;
   private final IntSupplier leaders;
   private boolean leaderHasHeadroom;
 
-  /** The step that the brokers' headroom allows. */
+  /** The step that the disks' headroom allows. */
   private int allowedStep;
 
   /** The step in use, which is 0 during a lull or while another move comes first. */
@@ -84,6 +88,7 @@ final class MovePace implements CopyLimit {
    * @param throttle the limit of the operator
    * @param isThrottled whether that limit applies to a partition
    * @param isAutomatic whether the controller has begun a partition's move by itself
+   * @param meters gives the meter of a partition's disk; null if the partition has just left
    * @param leaders from how many leaders this broker copies moved partitions at this speed now
    */
   MovePace(
@@ -92,9 +97,9 @@ final class MovePace implements CopyLimit {
       Predicate<TopicPartitionId> isThrottled,
       Predicate<TopicPartitionId> isAutomatic,
       Clock clock,
-      ClientActivity clients,
+      Function<TopicPartitionId, @Nullable DiskMeter> meters,
       IntSupplier leaders) {
-    this.clients = clients;
+    this.meters = meters;
     this.speed = speed;
     this.throttle = throttle;
     this.isThrottled = isThrottled;
@@ -124,10 +129,14 @@ final class MovePace implements CopyLimit {
   }
 
   private int nextStep(TopicPartitionId id) {
+    DiskMeter disk = meters.apply(id);
+    if (disk == null) {
+      return step;
+    }
     long window = Headroom.windowAt(clock.wallMillis());
-    boolean hasHeadroom = leaderHasHeadroom && clients.hasHeadroom();
+    boolean hasHeadroom = leaderHasHeadroom && disk.hasHeadroom();
     if ((!hasHeadroom && Headroom.isLull(window))
-        || (speed == Speed.GENTLE && clients.copiesUrgently())) {
+        || (speed == Speed.GENTLE && disk.isActive(DiskMeter.Work.CATCH_UP))) {
       return 0;
     }
     if (window != adjustedIn) {
@@ -182,8 +191,5 @@ final class MovePace implements CopyLimit {
   public void copied(TopicPartitionId id, long bytes) {
     throttle.copied(id, bytes);
     copied |= bytes > 0 && !isThrottled.test(id);
-    if (copied && speed == Speed.URGENT) {
-      clients.noteUrgentCopy();
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.DiskMeter;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,15 +29,15 @@ final class PendingProduces {
       CompletableFuture<ProduceResult> done) {}
 
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
-  private final ClientActivity clients;
+  private final DiskMeter meter;
 
-  PendingProduces(ClientActivity clients) {
-    this.clients = clients;
+  PendingProduces(DiskMeter meter) {
+    this.meter = meter;
   }
 
   void add(Pending pending) {
     queue.addLast(pending);
-    clients.addWaiting(1);
+    meter.addWaiting(1);
   }
 
   boolean isEmpty() {
@@ -48,8 +49,8 @@ final class PendingProduces {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
       queue.removeFirst();
-      clients.addWaiting(-1);
-      clients.noteWrite(head.appendedNanos());
+      meter.addWaiting(-1);
+      meter.answered(head.appendedNanos());
       head.done().complete(head.result());
     }
   }
@@ -58,7 +59,7 @@ final class PendingProduces {
   void failAll(ErrorCode error, String reason) {
     List<Pending> all = new ArrayList<>(queue);
     queue.clear();
-    clients.addWaiting(-all.size());
+    meter.addWaiting(-all.size());
     for (Pending pending : all) {
       pending.done().complete(ProduceResult.failed(error, reason));
     }
@@ -79,7 +80,7 @@ final class PendingProduces {
           }
           return due;
         });
-    clients.addWaiting(-expired.size());
+    meter.addWaiting(-expired.size());
     for (Pending pending : expired) {
       pending
           .done()

@@ -100,7 +100,7 @@ public record ReplicaContext(
         isrProposer,
         leaderThrottle,
         followerThrottle,
-        new ClientActivity(clock));
+        new ClientActivity());
   }
 
   /** With the throttles that the metadata configure. */
@@ -124,6 +124,6 @@ public record ReplicaContext(
         isrProposer,
         ReplicationThrottle.ofLeader(nodeId, image, clock),
         ReplicationThrottle.ofFollower(nodeId, image, clock),
-        new ClientActivity(clock));
+        new ClientActivity());
   }
 }

@@ -555,9 +555,11 @@ public final class ReplicatedPartition {
     return isThrottled(replicaId) ? context.leaderThrottle().waitNanos() : 0;
   }
 
-  /** Whether clients leave capacity of this broker idle, which moves may use. Any thread. */
+  /**
+   * Whether producers leave capacity of this replica's disk idle, which moves may use. Any thread.
+   */
   public boolean isBrokerIdle() {
-    return context.clients().hasHeadroom();
+    return log.meter().hasHeadroom();
   }
 
   private boolean isThrottled(int replicaId) {
@@ -790,7 +792,7 @@ public final class ReplicatedPartition {
     if (now instanceof LeaderPartition leader) {
       leader.onDurable(durableEnd);
     } else if (now instanceof FollowerPartition follower) {
-      follower.onDurable(context.clients());
+      follower.onDurable();
     }
   }
 

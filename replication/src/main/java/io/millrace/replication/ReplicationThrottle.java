@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.RateLimit;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.config.TopicConfigs;
@@ -12,7 +13,6 @@ import io.millrace.replication.follower.CopyLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -21,14 +21,9 @@ import java.util.function.Supplier;
  * set a rate for the broker, and for each topic the replicas that it applies to. Another rate
  * applies to all partitions that are being moved. If both are set, the lower one counts.
  *
- * <p>The rate is an average. A broker may exceed it with one fetch and then waits until the average
- * is right again, but for at most five minutes.
- *
- * <p>Any thread; the lock is held for a few instructions.
+ * <p>The rate is an average; see {@link RateLimit}. Any thread.
  */
 public final class ReplicationThrottle implements CopyLimit {
-
-  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * A fetch returns records for at most this part of a second, so that the copy proceeds evenly.
@@ -36,9 +31,6 @@ public final class ReplicationThrottle implements CopyLimit {
   private static final int FETCHES_PER_SECOND = 4;
 
   private static final int SMALLEST_FETCH = 1 << 10;
-
-  /** A fetch that was sized for a much higher rate would otherwise stop the copy for hours. */
-  private static final long LONGEST_DEBT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** The configs in one image. */
   private record Settings(
@@ -53,19 +45,13 @@ public final class ReplicationThrottle implements CopyLimit {
 
   private final int nodeId;
   private final Supplier<MetadataImage> image;
-  private final Clock clock;
+  private final RateLimit limit;
   private final ConfigKey<Long> rateKey;
   private final ConfigKey<List<String>> replicasKey;
 
   /** Replaced as a whole; a thread that still has the old one uses settings of a moment ago. */
   private volatile Settings settings =
       new Settings(MetadataImage.EMPTY, Long.MAX_VALUE, Long.MAX_VALUE, new ConcurrentHashMap<>());
-
-  /** Bytes that were copied ahead of the rate, as of the time below. */
-  private double excessBytes;
-
-  private long countedAtNanos;
-  private long copiedAtNanos;
 
   private ReplicationThrottle(
       int nodeId,
@@ -75,10 +61,9 @@ public final class ReplicationThrottle implements CopyLimit {
       ConfigKey<List<String>> replicasKey) {
     this.nodeId = nodeId;
     this.image = image;
-    this.clock = clock;
     this.rateKey = rateKey;
     this.replicasKey = replicasKey;
-    this.countedAtNanos = clock.monotonicNanos();
+    this.limit = new RateLimit(() -> (double) settings().bytesPerSecond(), clock);
   }
 
   /** For records that the broker sends to followers. */
@@ -154,29 +139,13 @@ public final class ReplicationThrottle implements CopyLimit {
   }
 
   /** Counts records that were copied under the limit. */
-  synchronized void copied(long bytes) {
-    settle(settings().bytesPerSecond());
-    excessBytes += bytes;
-    copiedAtNanos = bytes > 0 ? countedAtNanos : copiedAtNanos;
+  void copied(long bytes) {
+    limit.charge(bytes);
   }
 
   /** How long to wait before more is copied; 0 if it can be copied now. */
-  synchronized long waitNanos() {
-    long rate = settings().bytesPerSecond();
-    settle(rate);
-    if (rate == 0) {
-      return SECOND;
-    }
-    // The rate may be raised in the meantime, so look again after a second at the latest.
-    return (long) Math.min((double) SECOND, excessBytes / rate * SECOND);
-  }
-
-  private void settle(long rate) {
-    long now = clock.monotonicNanos();
-    double allowed = (double) rate / SECOND * (now - countedAtNanos);
-    excessBytes =
-        now - copiedAtNanos >= LONGEST_DEBT_NANOS ? 0 : Math.max(0, excessBytes - allowed);
-    countedAtNanos = now;
+  long waitNanos() {
+    return limit.waitNanos();
   }
 
   @SuppressWarnings("ReferenceEquality") // a new image is a new object

@@ -7,11 +7,8 @@ import java.util.function.IntSupplier;
 /**
  * The broker's throttle for one of a leader's fetchers. They all fetch as soon as the throttle
  * allows, so each asks only for its part. More fetchers then cause no larger bursts. Any thread.
- *
- * @param clients told of each copy, because moves yield to a replica that catches up
  */
-record SharedThrottle(CopyLimit throttle, IntSupplier fetchers, ClientActivity clients)
-    implements CopyLimit {
+record SharedThrottle(CopyLimit throttle, IntSupplier fetchers) implements CopyLimit {
 
   @Override
   public long waitNanos(TopicPartitionId id) {
@@ -27,8 +24,5 @@ record SharedThrottle(CopyLimit throttle, IntSupplier fetchers, ClientActivity c
   @Override
   public void copied(TopicPartitionId id, long bytes) {
     throttle.copied(id, bytes);
-    if (bytes > 0) {
-      clients.noteUrgentCopy();
-    }
   }
 }

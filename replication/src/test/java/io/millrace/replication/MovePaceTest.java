@@ -3,6 +3,9 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
+import io.millrace.log.Headroom;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.MovePace.Speed;
@@ -16,15 +19,15 @@ class MovePaceTest {
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
 
-  private final ClientActivity clients = new ClientActivity(clock);
+  private final DiskMeter meter = new DiskMeter(clock);
 
   private MovePace pace(Speed speed, int leaders) {
     return new MovePace(
-        speed, CopyLimit.NONE, id -> false, id -> false, clock, clients, () -> leaders);
+        speed, CopyLimit.NONE, id -> false, id -> false, clock, id -> meter, () -> leaders);
   }
 
   private MovePace throttled(CopyLimit limit) {
-    return new MovePace(Speed.GENTLE, limit, id -> true, id -> false, clock, clients, () -> 1);
+    return new MovePace(Speed.GENTLE, limit, id -> true, id -> false, clock, id -> meter, () -> 1);
   }
 
   @Test
@@ -46,7 +49,7 @@ class MovePaceTest {
   void automaticMove_climbsTheSteps() {
     var pace =
         new MovePace(
-            Speed.GENTLE, CopyLimit.NONE, id -> false, id -> true, clock, clients, () -> 1);
+            Speed.GENTLE, CopyLimit.NONE, id -> false, id -> true, clock, id -> meter, () -> 1);
     clock.advanceMillis(1_000);
     pace.leaderIsIdle(true);
 
@@ -54,26 +57,22 @@ class MovePaceTest {
   }
 
   @Test
-  void urgentCopy_holdsUpOtherMoves_onlyWhileItMakesProgress() {
+  void catchUp_holdsUpGentleMoves_onlyWhileItMakesProgress() {
     MovePace gentle = pace(Speed.GENTLE, 1);
+    MovePace urgent = pace(Speed.URGENT, 1);
     gentle.leaderIsIdle(true);
-    restAfterFetch(pace(Speed.URGENT, 1), 10);
+    urgent.leaderIsIdle(true);
+
+    meter.count(Work.CATCH_UP, 0);
+    meter.count(Work.BACKGROUND, 1_000);
+    assertThat(restAfterFetch(gentle, 10)).isZero();
+
+    meter.count(Work.CATCH_UP, 1_000);
     assertThat(restAfterFetch(gentle, 10)).isEqualTo(30);
+    assertThat(restAfterFetch(urgent, 10)).isZero();
 
     clock.advanceMillis(2_000);
     assertThat(restAfterFetch(gentle, 10)).isZero();
-  }
-
-  @Test
-  void replicaThatCatchesUp_holdsUpMoves() {
-    MovePace gentle = pace(Speed.GENTLE, 1);
-    gentle.leaderIsIdle(true);
-    CopyLimit catchingUp = new SharedThrottle(CopyLimit.NONE, () -> 1, clients);
-
-    catchingUp.copied(MOVED, 0);
-    assertThat(restAfterFetch(gentle, 10)).isZero();
-    catchingUp.copied(MOVED, 1_000);
-    assertThat(restAfterFetch(gentle, 10)).isEqualTo(30);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.millrace.replication;
 
 import io.millrace.concurrent.ManualClock;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.MovePace.Speed;
@@ -58,7 +60,7 @@ final class SharedDiskModel {
   private record Event(long nanos, Runnable action) {}
 
   private final ManualClock clock = new ManualClock(1_700_000_003_000L);
-  private final ClientActivity clients = new ClientActivity(clock);
+  private final DiskMeter meter = new DiskMeter(clock);
   private final PriorityQueue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::nanos));
   private final Random arrivals = new Random(1);
@@ -78,7 +80,7 @@ final class SharedDiskModel {
     for (int i = 0; i < leaders; i++) {
       fetch(
           new MovePace(
-              speed, CopyLimit.NONE, id -> false, id -> false, clock, clients, () -> leaders),
+              speed, CopyLimit.NONE, id -> false, id -> false, clock, id -> meter, () -> leaders),
           speed);
     }
     return this;
@@ -111,7 +113,7 @@ final class SharedDiskModel {
             inFlight--;
             writes++;
             waitedNanos += clock.monotonicNanos() - began;
-            clients.noteWrite(began);
+            meter.answered(began);
           });
     }
     if (began < untilNanos) {
@@ -132,6 +134,7 @@ final class SharedDiskModel {
         () -> {
           pace.leaderIsIdle(true);
           pace.copied(MOVED, bytes);
+          meter.count(speed == Speed.URGENT ? Work.CATCH_UP : Work.BACKGROUND, bytes);
           movedBytes[speed.ordinal()] += bytes;
           write(bytes, () -> fetch(pace, speed));
         });

@@ -7,6 +7,7 @@ import io.millrace.concurrent.TaskFailures;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.CleanerConfig;
+import io.millrace.log.JournalConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
@@ -129,7 +130,11 @@ final class LogSetup {
             .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
         config.storage().scrubBytesPerSecond(),
-        config.storage().journal(),
+        new JournalConfig(
+            config.storage().journal().bytes(),
+            config.storage().journal().inlineFlushNanos(),
+            () -> changeable.get(DynamicBrokerConfigs.FLUSH_TUNING),
+            () -> changeable.get(DynamicBrokerConfigs.READ_PACING)),
         budgets.reads(),
         () -> changeable.get(DynamicBrokerConfigs.DISK_RESERVE));
   }

@@ -53,7 +53,6 @@ class DivergedHistoryTest {
   void plan() {
     first = TestNodes.cluster(directory, 1).get(0);
     first.setProperty("log.dirs", directory.resolve("1").toString());
-    first.setProperty("slow.broker.detection.enable", "false");
   }
 
   @AfterEach

@@ -205,7 +205,7 @@ class SmallDisksTest {
         EmbeddedCluster.start(
             directory,
             nodes,
-            Map.of("slow.broker.detection.enable", "false", "offsets.topic.num.partitions", "1"),
+            Map.of("offsets.topic.num.partitions", "1"),
             new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(what), List.of(keepsContext))
                 .withDisks(storage));
     admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)));

@@ -24,12 +24,7 @@ final class TestNodes {
   }
 
   static List<Properties> cluster(Path directory, int nodes) {
-    List<Properties> plan = EmbeddedCluster.plan(directory, nodes);
-    if (nodes >= 3) {
-      // On a busy machine, one node can look slow and lose the partitions that a test gave it.
-      plan.forEach(node -> node.setProperty("slow.broker.detection.enable", "false"));
-    }
-    return plan;
+    return EmbeddedCluster.plan(directory, nodes);
   }
 
   static Node start(Properties properties) {

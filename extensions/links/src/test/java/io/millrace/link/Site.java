@@ -65,8 +65,6 @@ final class Site implements AutoCloseable {
     settings.putIfAbsent("auto.create.topics.enable", "false");
     settings.putAll(
         Map.of(
-            "slow.broker.detection.enable",
-            "false",
             "log.cleaner.backoff.ms",
             "200",
             "log.cleaner.dedupe.buffer.size",

@@ -25,8 +25,6 @@ final class Nodes {
             Map.of(
                 RegistryConfig.LISTENER_KEY,
                 "localhost:0",
-                "slow.broker.detection.enable",
-                "false",
                 "offsets.topic.num.partitions",
                 "1",
                 "log.journal.bytes",

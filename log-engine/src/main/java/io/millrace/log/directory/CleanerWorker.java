@@ -1,7 +1,9 @@
 package io.millrace.log.directory;
 
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.RateLimit;
 import io.millrace.log.CleanerStats;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.LogConfig;
 import io.millrace.log.compact.Compaction;
 import io.millrace.log.compact.LatestOffsets;
@@ -49,7 +51,7 @@ final class CleanerWorker {
    */
   private static final long URGENT_RETRY_MS = 30_000;
 
-  private static final long LONGEST_REST_NANOS = 1_000_000_000;
+  private static final long MEMORY_RETRY_NANOS = 1_000_000_000;
 
   private static final SecureRandom SECRETS = new SecureRandom();
 
@@ -217,13 +219,16 @@ final class CleanerWorker {
     step(run);
   }
 
-  /** Cleaner loop: runs one step, then pauses as long as the rate limit requires. */
+  /**
+   * Cleaner loop: runs one step, then pauses as long as the rate limit and the disk's load require.
+   */
   private void step(Run run) {
     if (run.input.log().isDeleted()) { // its paths may belong to a new log soon
       failed(run, null);
       return;
     }
     Compaction compaction = run.compaction;
+    long began = cleaner.clock.monotonicNanos();
     try {
       compaction.step(STEP_BYTES);
       if (compaction.phase() == Compaction.Phase.READY) {
@@ -234,7 +239,7 @@ final class CleanerWorker {
       if (e.isPermanent()) {
         failed(run, e);
       } else {
-        loop.schedule(() -> toCleaner(() -> step(run)), LONGEST_REST_NANOS);
+        loop.schedule(() -> toCleaner(() -> step(run)), MEMORY_RETRY_NANOS);
       }
       return;
     } catch (IOException | RuntimeException | Error e) {
@@ -247,32 +252,23 @@ final class CleanerWorker {
           () -> run.input.log().storeRemovedTombstones(compaction),
           () -> toCleaner(() -> finish(run)));
     } else {
-      rest(run);
+      rest(run, cleaner.clock.monotonicNanos() - began);
     }
   }
 
-  private void rest(Run run) {
-    long bytes = run.compaction.bytesRead() + run.compaction.bytesWritten();
-    long nanos = cleaner.budget.restNanos(bytes - run.throttled);
-    run.throttled = bytes;
-    Runnable next =
-        () -> {
-          if (!cleaner.isStopped()) {
-            step(run);
-          }
-        };
+  private void rest(Run run, long tookNanos) {
+    long bytes = run.compaction.bytesRead() + run.compaction.bytesWritten() - run.throttled;
+    run.throttled += bytes;
+    DiskMeter meter = cleaner.host.meter();
+    meter.count(DiskMeter.Work.BACKGROUND, bytes);
+    long limited = cleaner.budget.rate.charge(bytes);
+    // On a disk that is short of space, producers wait for the cleaning.
+    long nanos = Math.max(limited, cleaner.host.space().isShort() ? 0 : meter.restNanos(tookNanos));
+    Runnable next = limited < RateLimit.LONGEST_WAIT_NANOS ? () -> step(run) : () -> rest(run, 0);
     if (nanos == 0) {
-      loop.execute(next);
-    } else if (nanos > LONGEST_REST_NANOS) { // the limit may be raised meanwhile
-      loop.schedule(
-          () -> {
-            if (!cleaner.isStopped()) {
-              rest(run);
-            }
-          },
-          LONGEST_REST_NANOS);
+      toCleaner(next);
     } else {
-      loop.schedule(next, nanos);
+      loop.schedule(() -> toCleaner(next), nanos);
     }
   }
 
@@ -335,7 +331,7 @@ final class CleanerWorker {
                   toCleaner(
                       () -> {
                         run.compaction.swapped();
-                        rest(run);
+                        rest(run, 0);
                       });
                 }));
   }

@@ -6,6 +6,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.DiskThroughput;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
@@ -69,6 +70,9 @@ public final class DirectoryLogManager implements LogManager {
   private final LogManagerConfig config;
   private final Clock clock;
   private final CleanerBudget cleanerBudget;
+
+  /** Directories on the same file system share a meter. */
+  private final Map<String, DiskMeter> meters = new ConcurrentHashMap<>();
 
   /** What the active segments of one directory may keep on the heap. */
   private final long logHeapBytes;
@@ -218,12 +222,15 @@ public final class DirectoryLogManager implements LogManager {
       throw new LogStorageException(
           e.getMessage() == null ? "cannot lock a log directory" : e.getMessage(), e);
     }
-    DirectoryRuntime runtime =
-        new DirectoryRuntime(
-            directory, config, clock, cleanerBudget, logHeapBytes, this::directoryFailed);
+    DirectoryRuntime runtime = newRuntime(directory);
     return new Opening(
         new Served(directory, runtime, hold),
         new DirectoryOpener(directory.storage(), config, clock));
+  }
+
+  private DirectoryRuntime newRuntime(LogDirectory directory) {
+    return new DirectoryRuntime(
+        directory, config, clock, cleanerBudget, meters, logHeapBytes, this::directoryFailed);
   }
 
   /** Each directory but one lends a flush loop, and the calling thread is the last worker. */
@@ -270,14 +277,7 @@ public final class DirectoryLogManager implements LogManager {
         halfOpen.runtime().root(),
         cause.getMessage());
     halfOpen.runtime().closeLater();
-    DirectoryRuntime empty =
-        new DirectoryRuntime(
-            halfOpen.directory(),
-            config,
-            clock,
-            cleanerBudget,
-            logHeapBytes,
-            this::directoryFailed);
+    DirectoryRuntime empty = newRuntime(halfOpen.directory());
     empty.markFullAtStart(cause);
     directories.add(new Served(halfOpen.directory(), empty, halfOpen.hold()));
   }
@@ -900,9 +900,7 @@ public final class DirectoryLogManager implements LogManager {
                   : old.root() + " did not go offline because of a full disk"));
       return;
     }
-    DirectoryRuntime fresh =
-        new DirectoryRuntime(
-            before.directory(), config, clock, cleanerBudget, logHeapBytes, this::directoryFailed);
+    DirectoryRuntime fresh = newRuntime(before.directory());
     DirectoryOpener opener = new DirectoryOpener(before.directory().storage(), config, clock);
     synchronized (this) { // no log may be created or deleted during the scan
       if (closed) {
@@ -957,7 +955,7 @@ public final class DirectoryLogManager implements LogManager {
   public Map<String, DiskThroughput> saturatedDirectories() {
     Map<String, DiskThroughput> saturated = new TreeMap<>();
     for (Served served : directories) {
-      DiskThroughput throughput = served.runtime().lastingSaturation();
+      DiskThroughput throughput = served.runtime().meter().lastingSaturation();
       if (throughput != null) {
         saturated.put(served.runtime().root(), throughput);
       }

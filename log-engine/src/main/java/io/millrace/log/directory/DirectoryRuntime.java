@@ -5,8 +5,8 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.DiskSpace;
-import io.millrace.log.DiskThroughput;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
@@ -34,6 +34,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -100,6 +101,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   private final LogCleaner cleaner;
   private final LogScrubber scrubber;
   private final DiskSpace space;
+  private final DiskMeter meter;
 
   /** Null if the directory keeps no reserve. */
   private final @Nullable SpaceWatch spaceWatch;
@@ -124,6 +126,7 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
       LogManagerConfig config,
       Clock clock,
       CleanerBudget cleanerBudget,
+      Map<String, DiskMeter> meters,
       long logHeapBytes,
       BiConsumer<String, String> offlineListener) {
     this.storage = directory.storage();
@@ -137,14 +140,15 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     this.clock = clock;
     this.offlineListener = offlineListener;
     this.tails = new TailCache(config.tailCacheBytes());
+    this.space = new DiskSpace(storage.describe(), storage.fileSystemId());
+    this.meter = meters.computeIfAbsent(space.fileSystemId(), id -> new DiskMeter(clock));
 
     this.disk = new FlushLoopWork(appendLoop, flushLoop, this);
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
     this.journal = new Journal(storage, config.journal().bytes(), disk::run);
-    ReadPace readPace = new ReadPace(clock.monotonicNanos());
-    this.pacedReads = new ReadQueue(readers, appendLoop, clock, readPace);
-    this.flush =
-        new FlushStage(directory, journal, config.journal(), clock, readPace, this::failed);
+    this.pacedReads =
+        new ReadQueue(readers, appendLoop, clock, meter, config.journal().pacesReads());
+    this.flush = new FlushStage(directory, journal, config.journal(), clock, meter, this::failed);
     this.writeBehind = new WriteBehind(storage, appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.segmentCheckpointer = new SegmentCheckpointer(storage, disk);
@@ -177,10 +181,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
         new LogScrubber(
             directory.scrubLoop(),
             config.scrubBytesPerSecond(),
+            meter,
             clock,
             storage.describe(),
             catalog::logs);
-    this.space = new DiskSpace(storage.describe(), storage.fileSystemId());
     LongSupplier reserve = config.reserveBytes();
     this.spaceWatch =
         reserve == null ? null : new SpaceWatch(directory, reserve, space, journal, this);
@@ -202,8 +206,9 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     return pacedReads.size();
   }
 
-  @Nullable DiskThroughput lastingSaturation() {
-    return flush.lastingSaturation();
+  @Override
+  public DiskMeter meter() {
+    return meter;
   }
 
   /** Spreads the work of opening the logs over the flush loops, which are idle at that time. */

@@ -24,7 +24,7 @@ final class DiskTimer {
    */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** On a saturated disk, a flush can queue this long behind the writes of other logs. */
+  /** On a busy disk, a flush can queue this long behind other work. */
   private static final long QUEUE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** The rate of a saturated disk varies, so the extra time outlasts a few poor seconds. */
@@ -82,10 +82,11 @@ final class DiskTimer {
     return flushes;
   }
 
-  /** Gives later flushes more time if the disk is saturated at a rate that shows no fault. */
+  /** Gives later flushes more time if the disk is busy at a rate that shows no fault. */
   void adaptTo(DiskThroughput second) {
-    boolean isSound = second.bytes() * NANOS_PER_BYTE >= TimeUnit.SECONDS.toNanos(1);
-    if (second.isSaturated() && isSound) {
+    long bytes = second.bytes() + second.otherBytes();
+    boolean isSound = bytes * NANOS_PER_BYTE >= TimeUnit.SECONDS.toNanos(1);
+    if (isSound && (second.isSaturated() || second.otherBytes() > second.bytes())) {
       saturatedUntilNanos = clock.monotonicNanos() + SATURATION_NANOS;
     }
   }

@@ -6,6 +6,8 @@ import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.DiskThroughput;
 import io.millrace.log.JournalConfig;
 import io.millrace.log.LogDirectory;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,8 +70,8 @@ final class FlushStage {
   private final long inlineFlushNanos;
   private final Clock clock;
   private final DiskTimer timer;
-  private final FlushMeter meter;
-  private final ReadPace readPace;
+  private final DiskMeter meter;
+  private final BooleanSupplier isTuned;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -87,7 +90,8 @@ final class FlushStage {
   private int lockedOutPasses;
 
   private FlushTuning tuning = FlushTuning.INITIAL;
-  private long bytesInJournalPass;
+  private @Nullable DiskThroughput tunedAfter;
+  private long producersBytesInPasses;
   private int logsInLastJournalPass;
   private long journalPassEndNanos;
   private volatile boolean stopped;
@@ -100,7 +104,7 @@ final class FlushStage {
       Journal journal,
       JournalConfig config,
       Clock clock,
-      ReadPace readPace,
+      DiskMeter meter,
       Consumer<IOException> failure) {
     this.storage = directory.storage();
     this.appendLoop = directory.appendLoop();
@@ -108,8 +112,8 @@ final class FlushStage {
     this.inlineFlushNanos = config.inlineFlushNanos();
     this.clock = clock;
     this.timer = new DiskTimer(clock, appendLoop);
-    this.meter = new FlushMeter(clock, this::tune);
-    this.readPace = readPace;
+    this.meter = meter;
+    this.isTuned = config.tunesFlushes();
     this.failure = failure;
     // The first loop does slow work in the background, and the second one flushes the journal.
     List<EventLoop> loops = directory.flushLoops();
@@ -178,7 +182,6 @@ final class FlushStage {
         files.add(log, /* mayUseJournal= */ log.fitsJournal());
       } else if (log.tryJournal()) {
         journaled.add(new Part(log, log.takeUnit()));
-        meter.journaled(size);
         bytes += size + log.directory().length();
       } else if (lockedOutPasses < MAX_LOCKED_OUT_PASSES && journal.isLocked()) {
         journalLocked = true; // waiting for it takes less time than flushing all the other logs
@@ -192,7 +195,6 @@ final class FlushStage {
       logs.remove();
     }
     lockedOutPasses = journalLocked && journaled.isEmpty() ? lockedOutPasses + 1 : 0;
-    bytesInJournalPass = bytes;
     beginFilePasses();
     if (!journaled.isEmpty() || journalLocked) {
       flushJournal(journaled, diskIsFast && files.isIdle() && !journalLocked);
@@ -211,12 +213,10 @@ final class FlushStage {
     Runnable then =
         () -> {
           journalBusy = false;
-          bytesInJournalPass = 0;
-          measureBacklog();
           logsInLastJournalPass = parts.size();
           journalPassEndNanos = clock.monotonicNanos();
         };
-    Outcome outcome = new Outcome(parts, then);
+    Outcome outcome = new Outcome(parts, 0, then);
     passesOnDisk.incrementAndGet();
     if (inline) {
       InlineCommit commit = new InlineCommit(outcome);
@@ -246,7 +246,6 @@ final class FlushStage {
   private void beginFilePasses() {
     if (!stopped) {
       files.assign(tuning.isBusy(), this::journalInstead).forEach(this::flushFiles);
-      measureBacklog();
     }
   }
 
@@ -255,17 +254,16 @@ final class FlushStage {
     dirty.add(log);
   }
 
-  private void measureBacklog() {
-    meter.setState(
-        bytesInJournalPass > 0 || !files.isIdle(),
-        bytesInJournalPass + files.flushingBytes() >= BACKLOG_BYTES || !files.hasIdleLoop());
-  }
-
-  private void tune(DiskThroughput second) {
+  @SuppressWarnings("ReferenceEquality") // each second is a new object
+  private void tune() {
+    DiskThroughput second = meter.lastSecond();
+    if (second == tunedAfter) {
+      return;
+    }
+    tunedAfter = second;
     timer.adaptTo(second);
-    readPace.noteWriteRate(second.bytes());
     FlushTuning before = tuning;
-    tuning = before.after(second);
+    tuning = isTuned.getAsBoolean() ? before.after(second) : FlushTuning.INITIAL;
     if (tuning.chosen() != before.chosen()) {
       LOG.info(
           "changing the way of flushing on a saturated disk path={} strategy={} earlierBytesPerSecond={}",
@@ -276,7 +274,6 @@ final class FlushStage {
   }
 
   private void flushFiles(FileFlushQueue.Assignment pass) {
-    meter.flushed(pass.bytes(), pass.logs().size());
     List<Part> parts = new ArrayList<>();
     List<DiskWork> flushes = new ArrayList<>();
     boolean hasNewLog = false;
@@ -297,7 +294,12 @@ final class FlushStage {
           beginFilePasses();
         };
     passesOnDisk.incrementAndGet();
-    new FlushPass(storage, flushes, files.flushingBytes(), pass.worker(), new Outcome(parts, then))
+    new FlushPass(
+            storage,
+            flushes,
+            files.flushingBytes(),
+            pass.worker(),
+            new Outcome(parts, parts.size(), then))
         .start();
   }
 
@@ -318,11 +320,6 @@ final class FlushStage {
   /** Samples the disk's delay. Any thread, but only one at a time. */
   DiskDelay sampleDelay() {
     return timer.sample(storage.describe());
-  }
-
-  /** See {@link FlushMeter#lastingSaturation}. Any thread. */
-  @Nullable DiskThroughput lastingSaturation() {
-    return meter.lastingSaturation();
   }
 
   /** Prevents further passes. */
@@ -395,12 +392,20 @@ final class FlushStage {
   /** Hands the result of a pass to the append loop, which then begins the next one. */
   private final class Outcome implements FlushPass.Listener {
     private final List<Part> parts;
+    private final int fileCount;
     private final Runnable beforeNextPass;
+    private long producersBytes;
     private final long beganNanos = clock.monotonicNanos();
 
-    Outcome(List<Part> parts, Runnable beforeNextPass) {
+    Outcome(List<Part> parts, int fileCount, Runnable beforeNextPass) {
       this.parts = parts;
+      this.fileCount = fileCount;
       this.beforeNextPass = beforeNextPass;
+      for (Part part : parts) {
+        meter.count(part.log().work(), part.unit().appendedBytes());
+        producersBytes += part.log().work() == Work.PRODUCERS ? part.unit().appendedBytes() : 0;
+      }
+      producersBytesInPasses += producersBytes;
     }
 
     @Override
@@ -433,8 +438,13 @@ final class FlushStage {
     }
 
     private void completed() {
-      long now = clock.monotonicNanos();
-      readPace.noteFlush(appendedBytes(parts), now - beganNanos, now);
+      if (producersBytes > 0) {
+        boolean hasBacklog =
+            producersBytesInPasses >= BACKLOG_BYTES || (fileCount > 0 && !files.hasIdleLoop());
+        meter.flushed(producersBytes, fileCount, clock.monotonicNanos() - beganNanos, hasBacklog);
+        producersBytesInPasses -= producersBytes;
+      }
+      tune();
       IndependentTasks reports = new IndependentTasks(); // a listener of one log may fail
       for (Part part : parts) {
         if (!stopped) {

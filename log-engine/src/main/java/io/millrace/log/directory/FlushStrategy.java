@@ -4,17 +4,14 @@ import io.millrace.log.journal.Journal;
 
 /**
  * The ways to divide writes between the journal, which costs the bandwidth for a second copy, and
- * flushes of single files, which cost operations. {@link FlushTuning} chooses among them.
+ * flushes of single files, which cost operations. {@link FlushTuning} chooses between them.
  */
 enum FlushStrategy {
   /** The quickest answers from a disk with capacity to spare. */
   LOW_LATENCY,
 
   /** For a disk that lacks bandwidth. The journal takes only what stays small while it waits. */
-  SAVE_BANDWIDTH,
-
-  /** For a disk that has to seek. The journal takes every write that fits. */
-  SAVE_OPERATIONS;
+  SAVE_BANDWIDTH;
 
   /** On ext4, a flush writes about this much in addition: a partial page, and the metadata. */
   private static final int FLUSH_OVERHEAD_BYTES = 20 << 10;
@@ -31,11 +28,7 @@ enum FlushStrategy {
    * @param isQuiet whether the disk has hardly any other work
    */
   boolean journals(long size, boolean isQuiet) {
-    return switch (this) {
-      case LOW_LATENCY -> size <= SMALL_WRITE_BYTES || isQuiet;
-      case SAVE_BANDWIDTH -> size <= TINY_WRITE_BYTES;
-      case SAVE_OPERATIONS -> true;
-    };
+    return this == LOW_LATENCY ? size <= SMALL_WRITE_BYTES || isQuiet : size <= TINY_WRITE_BYTES;
   }
 
   /** Whether a log that has waited for its flush goes to the journal after all. */

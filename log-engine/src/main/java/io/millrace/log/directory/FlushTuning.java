@@ -2,14 +2,13 @@ package io.millrace.log.directory;
 
 import static io.millrace.log.directory.FlushStrategy.LOW_LATENCY;
 import static io.millrace.log.directory.FlushStrategy.SAVE_BANDWIDTH;
-import static io.millrace.log.directory.FlushStrategy.SAVE_OPERATIONS;
 
 import io.millrace.log.DiskThroughput;
 
 /**
- * The rule that chooses a {@link FlushStrategy}. A saturated disk tries an alternative to {@code
- * LOW_LATENCY}, and keeps the alternative unless the rate falls. Each trial that confirms the last
- * one doubles the time until the next. See docs/design/log.md#a-saturated-disk.
+ * The rule that chooses a {@link FlushStrategy}. A saturated disk tries {@code SAVE_BANDWIDTH}, and
+ * keeps that strategy unless the rate falls. Each trial that confirms the last one doubles the time
+ * until the next. See docs/design/pacing.md.
  *
  * @param chosen the strategy for a busy disk
  * @param isBusy whether the load is high enough for that strategy
@@ -42,9 +41,6 @@ record FlushTuning(
 
   private static final double LIGHT_LOAD_RATIO = 0.7;
 
-  /** A saturated disk that flushes more files a second than this is not limited by seeks. */
-  private static final int MAX_SEEKS = 200;
-
   FlushStrategy strategy() {
     return isBusy ? chosen : LOW_LATENCY;
   }
@@ -64,13 +60,8 @@ record FlushTuning(
   }
 
   private FlushTuning tryIfDue(DiskThroughput second) {
-    if (seconds < (streak < 0 ? intervalSeconds(-streak - 1) : TRIAL_SECONDS)) {
-      return this;
-    }
-    if (second.isMostlyJournaled()) {
-      return changeTo(SAVE_BANDWIDTH, streak);
-    }
-    return second.fileFlushes() <= MAX_SEEKS ? changeTo(SAVE_OPERATIONS, streak) : this;
+    boolean isDue = seconds >= (streak < 0 ? intervalSeconds(-streak - 1) : TRIAL_SECONDS);
+    return isDue && second.isMostlyJournaled() ? changeTo(SAVE_BANDWIDTH, streak) : this;
   }
 
   private FlushTuning endIfDue(DiskThroughput second) {

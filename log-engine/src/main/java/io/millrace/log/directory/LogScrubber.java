@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.ScrubStats;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Reads all logs of a directory, round after round, and checks every batch, so that damage is found
  * while other replicas can still repair it. The log verifies each finding.
  *
- * <p>Reads a small piece, then pauses as long as the rate limit requires. Each round uses a
- * different order, so that a node that restarts often gets to every log as well.
+ * <p>Reads a small piece, then pauses as long as the rate limit and the disk's load require. Each
+ * round uses a different order, so that a node that restarts often gets to every log as well.
  */
 @ConfinedTo("the scrub loop; the statistics from any thread")
 public final class LogScrubber {
@@ -49,6 +50,7 @@ public final class LogScrubber {
 
   private final @Nullable EventLoop loop;
   private final long bytesPerSecond;
+  private final DiskMeter meter;
   private final Clock clock;
   private final String path;
   private final Supplier<Collection<SegmentedLog>> logs;
@@ -69,11 +71,13 @@ public final class LogScrubber {
   LogScrubber(
       @Nullable EventLoop loop,
       long bytesPerSecond,
+      DiskMeter meter,
       Clock clock,
       String path,
       Supplier<Collection<SegmentedLog>> logs) {
     this.loop = loop;
     this.bytesPerSecond = bytesPerSecond;
+    this.meter = meter;
     this.clock = clock;
     this.path = path;
     this.logs = logs;
@@ -133,6 +137,7 @@ public final class LogScrubber {
     SegmentedLog log = piece.log().get();
     Segment segment = piece.segment().get();
     long read = 0;
+    long began = clock.monotonicNanos();
     if (log != null && segment != null && isWorthChecking(log, segment)) {
       long from = checked == null ? 0 : checked.position();
       checked = check(log, segment);
@@ -152,7 +157,9 @@ public final class LogScrubber {
             before.bytesRead() + read,
             (int) Math.min(100, 100 * roundRead / Math.max(1, roundBytes)),
             before.lastRoundMs());
-    after((long) (read * 1e9 / bytesPerSecond), this::step);
+    meter.count(DiskMeter.Work.BACKGROUND, read);
+    long rest = meter.restNanos(clock.monotonicNanos() - began);
+    after(Math.max(rest, (long) (read * 1e9 / bytesPerSecond)), this::step);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.partition.PacedRead;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +12,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
- * Starts the disk reads of consumers in order, at the intervals that {@link ReadPace} sets. Only
- * one of them at a time waits for a reader thread, so other reads overtake this queue. Any thread.
+ * Starts the disk reads of consumers in order, and spaces them while producers fall behind; see
+ * docs/design/pacing.md. Only one of them at a time waits for a reader thread, so other reads
+ * overtake this queue. Any thread.
  */
 final class ReadQueue {
   static final int CAPACITY = 16_384;
@@ -22,10 +25,18 @@ final class ReadQueue {
   /** A long wait is split, because the interval may become shorter meanwhile. */
   private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** At the slowest pace, the interval is at most this many times the duration of a read. */
+  private static final int MAX_INTERVAL_IN_READS = 4;
+
+  /** Reads may always outrun producers by this factor, so that a lagging consumer catches up. */
+  private static final double MIN_READS_PER_WRITE = 1.25;
+
   private final Executor readers;
   private final EventLoop timers;
   private final Clock clock;
-  private final ReadPace pace;
+  private final DiskMeter meter;
+  private final BooleanSupplier isPaced;
+  private volatile double longestIntervalNanos;
 
   private final Queue<PacedRead> waiting = new ConcurrentLinkedQueue<>();
 
@@ -38,11 +49,13 @@ final class ReadQueue {
   /** Only that task uses this field. The count or an executor orders it before the next task. */
   private long lastStartNanos;
 
-  ReadQueue(Executor readers, EventLoop timers, Clock clock, ReadPace pace) {
+  ReadQueue(
+      Executor readers, EventLoop timers, Clock clock, DiskMeter meter, BooleanSupplier isPaced) {
     this.readers = readers;
     this.timers = timers;
     this.clock = clock;
-    this.pace = pace;
+    this.meter = meter;
+    this.isPaced = isPaced;
     this.lastStartNanos = clock.monotonicNanos();
   }
 
@@ -95,7 +108,8 @@ final class ReadQueue {
       }
     }
     long now = clock.monotonicNanos();
-    long waitNanos = pace.intervalNanos(now) - Math.max(0, now - lastStartNanos);
+    long interval = isPaced.getAsBoolean() ? (long) (meter.pressure() * longestIntervalNanos) : 0;
+    long waitNanos = interval - Math.max(0, now - lastStartNanos);
     if (waitNanos > 0) {
       askForReader(waitNanos);
       return;
@@ -106,6 +120,10 @@ final class ReadQueue {
       askForReader(0);
     }
     int bytes = due.run();
-    pace.noteRead(bytes, clock.monotonicNanos() - now);
+    if (bytes > 0) {
+      double atWriteRate = 1e9 * bytes / (MIN_READS_PER_WRITE * meter.lastSecond().bytes());
+      double tookNanos = (double) (clock.monotonicNanos() - now);
+      longestIntervalNanos = Math.min(atWriteRate, MAX_INTERVAL_IN_READS * tookNanos);
+    }
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.log.partition;
 
 import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.SetAsideLog.Expiry;
@@ -102,5 +104,11 @@ public interface LogHost {
   @Internal
   default DiskSpace space() {
     return new DiskSpace("");
+  }
+
+  /** The load of the directory's disk. Any thread. */
+  @Internal
+  default DiskMeter meter() {
+    return new DiskMeter(Clock.system());
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.log.partition;
 
 import io.millrace.log.AbortedTransaction;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
@@ -31,6 +32,7 @@ final class LogReader {
 
   private final LogState state;
   private final DiskLoads loads;
+  private final DiskMeter meter;
   private final AbortedSearch aborted;
   private final LongConsumer suspects;
 
@@ -46,6 +48,7 @@ final class LogReader {
   LogReader(LogState state, LogHost host, LongConsumer suspects) {
     this.state = state;
     this.suspects = suspects;
+    this.meter = host.meter();
     this.aborted = new AbortedSearch(state);
     this.loads = new DiskLoads(host.readers(), host::readPaced, state.clock, this::loadNow);
   }
@@ -200,6 +203,7 @@ final class LogReader {
    */
   private LogRead loadNow(long fromOffset, int maxBytes, boolean minOneBatch) {
     LogRead read = fromFiles(fromOffset, maxBytes, state.offsets.logEndAcquire(), minOneBatch);
+    meter.count(DiskMeter.Work.READERS, read.asRecords().sizeInBytes());
     read.asRecords().release();
     if (read instanceof LogRead.Data data) {
       try {

@@ -6,6 +6,8 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
 import io.millrace.log.AppendTime;
+import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LocalTier;
@@ -69,6 +71,7 @@ public final class SegmentedLog implements PartitionLog {
   private final List<Consumer<String>> offlineListeners = new ArrayList<>();
 
   private boolean waitsForWrite;
+  private Work work = Work.PRODUCERS;
 
   public SegmentedLog(LogState state, EventLoop appendLoop, LogHost host) {
     this.state = state;
@@ -120,7 +123,7 @@ public final class SegmentedLog implements PartitionLog {
 
   @Override
   public AppendResult appendAsLeader(MemoryRecords batches, int leaderEpoch) {
-    return append(() -> appender.appendAsLeader(batches, leaderEpoch));
+    return append(Work.PRODUCERS, () -> appender.appendAsLeader(batches, leaderEpoch));
   }
 
   @Override
@@ -152,7 +155,7 @@ public final class SegmentedLog implements PartitionLog {
 
   @Override
   public AppendResult appendMarker(TransactionMarker marker, int leaderEpoch) {
-    return append(() -> appender.appendMarker(marker, leaderEpoch));
+    return append(Work.PRODUCERS, () -> appender.appendMarker(marker, leaderEpoch));
   }
 
   @Override
@@ -163,12 +166,19 @@ public final class SegmentedLog implements PartitionLog {
 
   @Override
   public AppendResult appendMirrored(MemoryRecords batches, long logEnd, int leaderEpoch) {
-    return append(() -> appender.appendMirrored(batches, logEnd, leaderEpoch));
+    return append(Work.PRODUCERS, () -> appender.appendMirrored(batches, logEnd, leaderEpoch));
   }
 
   @Override
   public AppendResult appendAsFollower(MemoryRecords batches) {
+    return appendAsFollower(batches, Work.PRODUCERS);
+  }
+
+  @Internal
+  @Override
+  public AppendResult appendAsFollower(MemoryRecords batches, Work work) {
     return append(
+        work,
         () -> {
           startAtBatch(batches);
           return appender.appendAsFollower(batches);
@@ -195,8 +205,9 @@ public final class SegmentedLog implements PartitionLog {
     AppendResult run() throws IOException;
   }
 
-  private AppendResult append(Append append) {
+  private AppendResult append(Work work, Append append) {
     assert appendLoop.owns("append");
+    this.work = work;
     if (state.isOffline()) {
       return new AppendResult.Rejected(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
@@ -265,6 +276,12 @@ public final class SegmentedLog implements PartitionLog {
   /** The size of the records that wait for a flush. */
   public long unflushedBytes() {
     return state.unit.appendedBytes();
+  }
+
+  /** The class of the last append. */
+  @Internal
+  public Work work() {
+    return work;
   }
 
   /** Whether one entry of the journal can hold everything that waits for a flush. */
@@ -1002,6 +1019,12 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public DiskSpace space() {
     return host.space();
+  }
+
+  @Internal
+  @Override
+  public DiskMeter meter() {
+    return host.meter();
   }
 
   @Override

@@ -52,7 +52,7 @@ class DiskTimerTest {
   @CsvSource({"60, true, 1", "60, false, 3", "2, true, 3"})
   void onlyASaturatedDiskWithASoundRate_getsMoreTime(
       long megabytes, boolean isSaturated, long lateSeconds) {
-    timer.adaptTo(new DiskThroughput(megabytes << 20, 0, 0, isSaturated));
+    timer.adaptTo(new DiskThroughput(megabytes << 20, 0, 0, 0, isSaturated));
     flushes.begin(0);
     clock.advanceMillis(3_000);
 
@@ -62,11 +62,21 @@ class DiskTimerTest {
   @ParameterizedTest
   @CsvSource({"14, 1", "15, 3"})
   void extraTime_outlastsSomePoorSeconds(int poorSeconds, long lateSeconds) {
-    timer.adaptTo(new DiskThroughput(60 << 20, 0, 0, true));
+    timer.adaptTo(new DiskThroughput(60 << 20, 0, 0, 0, true));
     for (int i = 0; i < poorSeconds; i++) {
       clock.advanceMillis(1_000);
-      timer.adaptTo(new DiskThroughput(10 << 20, 0, 0, false));
+      timer.adaptTo(new DiskThroughput(10 << 20, 0, 0, 0, false));
     }
+    flushes.begin(0);
+    clock.advanceMillis(3_000);
+
+    assertThat(timer.sample("d").pendingNanos()).isEqualTo(lateSeconds * 1_000_000_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 60, 1", "1, 8, 3", "60, 8, 3"})
+  void otherWork_excusesADelay_onlyIfItDominatesASoundDisk(long own, long other, long lateSeconds) {
+    timer.adaptTo(new DiskThroughput(own << 20, 0, 0, other << 20, false));
     flushes.begin(0);
     clock.advanceMillis(3_000);
 

@@ -88,7 +88,8 @@ final class FlushTuningTest {
         long flushed = (long) (bytes * (1 - share));
         boolean isSaturated = rate >= disk.capacity(share, writeBytes);
         var second =
-            new DiskThroughput((long) (bytes * share), flushed, flushed / writeBytes, isSaturated);
+            new DiskThroughput(
+                (long) (bytes * share), flushed, flushed / writeBytes, 0, isSaturated);
         tunings.set(i, before.after(second));
         changes += tunings.get(i).strategy() == before.strategy() ? 0 : 1;
       }

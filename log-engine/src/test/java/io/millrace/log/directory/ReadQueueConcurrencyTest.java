@@ -6,6 +6,7 @@ import io.millrace.concurrent.Interleavings;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.QueueLoop;
 import io.millrace.concurrent.TwoActors;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.partition.PacedRead;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,7 +27,7 @@ final class ReadQueueConcurrencyTest {
     private final ManualClock clock = new ManualClock(0);
     private final AtomicInteger tasks = new AtomicInteger();
     private final ReadQueue queue =
-        new ReadQueue(this::execute, new QueueLoop(), clock, new ReadPace(clock.monotonicNanos()));
+        new ReadQueue(this::execute, new QueueLoop(), clock, new DiskMeter(clock), () -> true);
     private final Read[] reads = {new Read(), new Read(), new Read()};
 
     private void execute(Runnable task) {

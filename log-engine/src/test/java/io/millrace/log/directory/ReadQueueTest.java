@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.partition.PacedRead;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,9 @@ final class ReadQueueTest {
   private final ManualClock clock = new ManualClock(0);
   private final ManualLoop readers = new ManualLoop("readers", clock);
   private final ManualLoop timers = new ManualLoop("timers", clock);
-  private final ReadPace pace = new ReadPace(clock.monotonicNanos());
-  private final ReadQueue queue = new ReadQueue(readers, timers, clock, pace);
+  private final DiskMeter meter = new DiskMeter(clock);
+  private boolean isEnabled = true;
+  private final ReadQueue queue = new ReadQueue(readers, timers, clock, meter, () -> isEnabled);
   private final List<Integer> done = new ArrayList<>();
   private final List<Integer> refused = new ArrayList<>();
 
@@ -40,9 +42,26 @@ final class ReadQueueTest {
 
   @Test
   void readsStillOutrunTheWrites_soThatAConsumerCatchesUp() {
-    pace.noteWriteRate(80L * READ_BYTES);
+    assertThat(readsInASecondBeside(80 * READ_BYTES / 25, 40)).isBetween(95, 110);
+  }
 
-    assertThat(readsInASecondBeside(1 << 20, 40)).isBetween(95, 110);
+  @Test
+  void writesOfMoves_doNotWeakenThePace() {
+    for (int second = 0; second < 3; second++) {
+      meter.count(DiskMeter.Work.CATCH_UP, 100L * READ_BYTES);
+      addReads(1_000 - queue.size());
+      done.clear();
+      readBeside(1 << 20, 40, 1);
+    }
+
+    assertThat(done).hasSizeBetween(48, 55);
+  }
+
+  @Test
+  void pacingThatIsOff_delaysNoRead() {
+    isEnabled = false;
+
+    assertThat(readsInASecondBeside(1 << 20, 40)).isEqualTo(1_000 / READ_MILLIS);
   }
 
   @Test
@@ -102,7 +121,7 @@ final class ReadQueueTest {
     long end = flushEnd + TimeUnit.SECONDS.toNanos(seconds);
     while (clock.monotonicNanos() < end) {
       for (; flushEnd <= clock.monotonicNanos(); flushEnd += flushNanos) {
-        pace.noteFlush(flushBytes, flushNanos, flushEnd);
+        meter.flushed(flushBytes, 0, flushNanos, false);
       }
       timers.run();
       if (!readers.runOne()) {

@@ -1,7 +1,9 @@
 package io.millrace.replication.follower;
 
 import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DiskMeter;
 import io.millrace.log.TopicPartitionId;
 
 /** One partition that follows one leader under one epoch, as its fetcher sees it. */
@@ -84,6 +86,12 @@ public interface FetchTarget {
    * the listener as {@link #take} does.
    */
   void takeOwnCopy(Listener listener);
+
+  /** The load of the replica's disk. Any thread. */
+  @Internal
+  default DiskMeter meter() {
+    return new DiskMeter(Clock.system());
+  }
 
   /**
    * Receives results from the append loop; each {@code start}, {@code take} and {@code takeOwnCopy}

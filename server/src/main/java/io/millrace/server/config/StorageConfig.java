@@ -113,6 +113,8 @@ public record StorageConfig(
         DynamicBrokerConfigs.CLEANER_BACKOFF,
         SCRUB_IO_MAX,
         DynamicBrokerConfigs.DISK_RESERVE,
+        DynamicBrokerConfigs.FLUSH_TUNING,
+        DynamicBrokerConfigs.READ_PACING,
         JOURNAL_BYTES,
         INLINE_FLUSH);
   }

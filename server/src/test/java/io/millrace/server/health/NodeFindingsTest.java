@@ -160,7 +160,7 @@ class NodeFindingsTest {
 
   @Test
   void saturatedDisk_isNamedWithItsRate() {
-    Finding found = LogFindings.saturated(2, "/data", new DiskThroughput(10, 30, 900, true));
+    Finding found = LogFindings.saturated(2, "/data", new DiskThroughput(10, 30, 900, 0, true));
 
     assertThat(found.cause()).contains("/data on broker 2", Phrases.bytes(40), "900 flushes");
   }

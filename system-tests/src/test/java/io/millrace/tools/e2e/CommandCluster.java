@@ -56,7 +56,6 @@ final class CommandCluster implements AutoCloseable {
       node.setProperty("transaction.state.log.num.partitions", "1");
       node.setProperty("share.coordinator.state.topic.num.partitions", "1");
       node.setProperty("log.retention.check.interval.ms", "100");
-      node.setProperty("slow.broker.detection.enable", "false");
       node.putAll(settings);
     }
     cluster =

@@ -72,7 +72,6 @@ final class WatchedCluster implements AutoCloseable {
       node.put("super.users", "User:ANONYMOUS;User:" + ADMIN);
       node.put("remote.storage.url", bucket.toUri().toString());
       node.put("health.max.unread.age.ms", "1000");
-      node.put("slow.broker.detection.enable", "false");
       node.put("offsets.topic.num.partitions", "3");
       node.put("transaction.state.log.num.partitions", "1");
       node.put("share.coordinator.state.topic.num.partitions", "1");

@@ -50,7 +50,6 @@ final class DisasterSite implements AutoCloseable {
     this.directory = directory;
     for (Properties node :
         EmbeddedCluster.plan(directory, ports.subList(0, 4), ports.subList(4, 7))) {
-      node.setProperty("slow.broker.detection.enable", "false");
       node.setProperty("auto.rebalance.enable", "false");
       node.setProperty(
           "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");

@@ -68,9 +68,7 @@ class SlowQueueWorkersIT {
                 "broker.session.timeout.ms",
                 "60000",
                 "group.initial.rebalance.delay.ms",
-                "0",
-                "slow.broker.detection.enable",
-                "false"),
+                "0"),
             NodeEnvironment.ofProcess());
   }
 

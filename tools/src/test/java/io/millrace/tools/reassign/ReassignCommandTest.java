@@ -36,8 +36,6 @@ class ReassignCommandTest {
         Map.of(
             "auto.rebalance.enable",
             "false",
-            "slow.broker.detection.enable",
-            "false",
             "default.replication.factor",
             "3",
             TopicPolicy.MIN_REPLICAS,

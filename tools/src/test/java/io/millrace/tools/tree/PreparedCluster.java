@@ -57,7 +57,6 @@ final class PreparedCluster implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.put("remote.storage.url", Files.createDirectory(file("store")).toUri().toString());
     settings.put("broker.session.timeout.ms", "60000");
-    settings.put("slow.broker.detection.enable", "false");
     settings.put("remote.storage.backup.interval.ms", "1000");
     nodes = EmbeddedCluster.start(file("nodes"), 4, settings, NodeEnvironment.ofProcess());
     // Examples such as "log dump data/orders-0" read the directory of this node.

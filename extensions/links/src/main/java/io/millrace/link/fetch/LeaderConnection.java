@@ -106,7 +106,7 @@ final class LeaderConnection {
         || heldAnswers >= FetchMemory.ANSWERS_PER_CONNECTION) {
       return;
     }
-    long pause = fetcher.throttle.waitNanos();
+    long pause = fetcher.throttle.average.waitNanos();
     if (pause > 0) {
       sendAfter(pause);
       return;

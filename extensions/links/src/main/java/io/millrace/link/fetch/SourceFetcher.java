@@ -162,7 +162,7 @@ public final class SourceFetcher {
 
   void fetched(long bytes) {
     fetchedBytes.add(bytes);
-    throttle.fetched(bytes);
+    throttle.average.charge(bytes);
   }
 
   /** Mirrors pause after a failure, which also limits how often this is called. */

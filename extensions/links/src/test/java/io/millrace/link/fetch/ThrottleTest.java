@@ -13,14 +13,14 @@ class ThrottleTest {
     ManualClock clock = new ManualClock(0);
     AtomicLong rate = new AtomicLong(0);
     Throttle throttle = new Throttle(rate::get, clock);
-    throttle.fetched(50_000_000);
+    throttle.average.charge(50_000_000);
     rate.set(1_000);
 
     clock.advanceMillis(299_000);
-    throttle.fetched(0);
-    assertThat(throttle.waitNanos()).isPositive();
+    throttle.average.charge(0);
+    assertThat(throttle.average.waitNanos()).isPositive();
     clock.advanceMillis(1_000);
-    assertThat(throttle.waitNanos()).isZero();
+    assertThat(throttle.average.waitNanos()).isZero();
   }
 
   @Test
@@ -30,11 +30,11 @@ class ThrottleTest {
     Throttle throttle = new Throttle(rate::get, clock);
     clock.advanceMillis(60_000);
 
-    throttle.fetched(2_500);
+    throttle.average.charge(2_500);
     clock.advanceMillis(2_000);
 
-    assertThat(throttle.waitNanos()).isEqualTo(500_000_000);
+    assertThat(throttle.average.waitNanos()).isEqualTo(500_000_000);
     rate.set(0);
-    assertThat(throttle.waitNanos()).isZero();
+    assertThat(throttle.average.waitNanos()).isZero();
   }
 }

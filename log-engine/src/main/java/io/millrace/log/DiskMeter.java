@@ -1,0 +1,203 @@
+package io.millrace.log;
+
+import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load of one disk: which classes of work use it, and how long producers wait. All pacing reads
+ * this meter; see docs/design/pacing.md.
+ *
+ * <p>Any thread; takes no lock. The first caller after the end of a window evaluates that window,
+ * so an idle disk needs no timer.
+ */
+@Internal
+public final class DiskMeter {
+
+  /** The classes of work. */
+  public enum Work {
+    /** Appends of leaders and of followers that are in sync. */
+    PRODUCERS,
+    /** Appends of followers that catch up, and of urgent moves. */
+    CATCH_UP,
+    /** Loads of old records, for consumers and for followers. */
+    READERS,
+    /** Other moves, compaction and the scrubber. */
+    BACKGROUND
+  }
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** This is longer than any pause of paced work. */
+  private static final long ACTIVE_NANOS = 2 * SECOND_NANOS;
+
+  private static final long SLOW_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** A producer whose records make smaller passes than this keeps up, even with slow flushes. */
+  private static final int LARGE_PASS_BYTES = 64 << 10;
+
+  /** With this factor, the pressure settles where slow passes take a tenth of the time. */
+  private static final int PRESSURE_PER_SLOW_PASS = 10;
+
+  /** Records queue behind a pass that takes this long, however few bytes it has. */
+  private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** Work that yields fully rests this many times as long as it runs. */
+  private static final int MAX_REST_FACTOR = 3;
+
+  /**
+   * What is known at the beginning of a window.
+   *
+   * @param isStalled whether producers waited throughout the window before, and got no answer
+   */
+  private record Window(long number, Headroom headroom, boolean hadWaiting, boolean isStalled) {}
+
+  private final Clock clock;
+  private final LongAdder journaledBytes = new LongAdder();
+  private final LongAdder flushedBytes = new LongAdder();
+  private final LongAdder otherBytes = new LongAdder();
+  private final LongAdder fileFlushes = new LongAdder();
+  private final LongAdder queuedNanos = new LongAdder();
+  private final LongAdder answers = new LongAdder();
+  private final LongAdder answerNanos = new LongAdder();
+  private final LongAdder waiting = new LongAdder();
+  private final AtomicLongArray activeUntilNanos = new AtomicLongArray(Work.values().length);
+  private final AtomicLong windowEndNanos;
+  private final AtomicLong pressureEndNanos;
+  private final AtomicLong queueCountedNanos;
+  private volatile Window window = new Window(0, Headroom.UNUSED, false, false);
+  private volatile long secondBeganNanos;
+  private volatile Saturation saturation = Saturation.NONE;
+
+  public DiskMeter(Clock clock) {
+    this.clock = clock;
+    long now = clock.monotonicNanos();
+    this.windowEndNanos = new AtomicLong(now);
+    this.pressureEndNanos = new AtomicLong(now);
+    this.queueCountedNanos = new AtomicLong(now);
+    this.secondBeganNanos = now;
+    Arrays.stream(Work.values()).forEach(work -> activeUntilNanos.set(work.ordinal(), now));
+  }
+
+  /** Counts bytes that were read or written. Those of producers count when they are flushed. */
+  public void count(Work work, long bytes) {
+    if (bytes > 0) {
+      activeUntilNanos.set(work.ordinal(), advance() + ACTIVE_NANOS);
+      otherBytes.add(work == Work.PRODUCERS ? 0 : bytes);
+    }
+  }
+
+  /**
+   * Counts a pass that has made records of producers durable.
+   *
+   * @param files how many files the pass has flushed; 0 for the journal
+   * @param hasBacklog whether many more of their records wait for the disk
+   */
+  public void flushed(long bytes, int files, long tookNanos, boolean hasBacklog) {
+    long now = advance();
+    (files == 0 ? journaledBytes : flushedBytes).add(bytes);
+    fileFlushes.add(files);
+    if (hasBacklog || tookNanos >= LONG_PASS_NANOS) { // passes overlap, and the time counts once
+      queuedNanos.add(Math.min(tookNanos, now - queueCountedNanos.getAndSet(now)));
+    }
+    if (tookNanos >= SLOW_PASS_NANOS && bytes >= LARGE_PASS_BYTES) {
+      long more = PRESSURE_PER_SLOW_PASS * tookNanos;
+      pressureEndNanos.updateAndGet(
+          end -> now + Math.min(SECOND_NANOS, Math.max(0, end - now) + more));
+    }
+  }
+
+  /** Called when a leader answers a write, or an in-sync follower has flushed a write. */
+  public void answered(long appendedNanos) {
+    answerNanos.add(advance() - appendedNanos);
+    answers.increment();
+  }
+
+  /** Changes the number of writes that wait for the answer of a leader. */
+  public void addWaiting(int change) {
+    waiting.add(change);
+  }
+
+  /** How far producers fall behind their flushes, from 0 to 1. Falls to 0 within a second. */
+  public double pressure() {
+    return (double) Math.max(0, pressureEndNanos.get() - clock.monotonicNanos()) / SECOND_NANOS;
+  }
+
+  /** Whether this work has made progress a moment ago. Work that is stuck holds up nothing. */
+  public boolean isActive(Work work) {
+    return clock.monotonicNanos() - activeUntilNanos.get(work.ordinal()) < 0;
+  }
+
+  /** The last complete second, as the same object until the next one is complete. */
+  public DiskThroughput lastSecond() {
+    advance();
+    return saturation.second();
+  }
+
+  /** The usual second if the disk has been saturated for a while, and otherwise null. */
+  public @Nullable DiskThroughput lastingSaturation() {
+    advance();
+    Saturation now = saturation;
+    return now.isLasting() ? now.average() : null;
+  }
+
+  /** Whether work that can take its time may become faster. */
+  public boolean hasHeadroom() {
+    boolean isSaturated = lastSecond().isSaturated();
+    Window now = window;
+    return !isSaturated && !now.isStalled() && now.headroom().existsIn(now.number());
+  }
+
+  /** The pause after a step of background work, at most a second. */
+  public long restNanos(long tookNanos) {
+    double factor = MAX_REST_FACTOR * (hasHeadroom() && !isActive(Work.CATCH_UP) ? pressure() : 1);
+    return Math.min(SECOND_NANOS, (long) (factor * tookNanos));
+  }
+
+  /** Ends the window if that is due, and returns the time. */
+  private long advance() {
+    long now = clock.monotonicNanos();
+    long end = windowEndNanos.get();
+    if (now - end >= 0) {
+      long wallMillis = clock.wallMillis();
+      long number = Headroom.windowAt(wallMillis);
+      // One more millisecond ensures that the wall clock is in the next window by then.
+      long millisLeft = (number + 1) * Headroom.WINDOW_MILLIS - wallMillis + 1;
+      if (windowEndNanos.compareAndSet(end, now + TimeUnit.MILLISECONDS.toNanos(millisLeft))) {
+        beginWindow(number, now);
+      }
+    }
+    return now;
+  }
+
+  private void beginWindow(long number, long now) {
+    Window last = window;
+    long writes = answers.sumThenReset();
+    Headroom headroom = last.headroom().after(last.number(), writes, answerNanos.sumThenReset());
+    boolean waits = waiting.sum() > 0;
+    window = new Window(number, headroom, waits, last.hadWaiting() && waits && writes == 0);
+
+    long nanos = now - secondBeganNanos;
+    if (nanos > SECOND_NANOS / 10 * 9) { // four windows, of which the first may have begun late
+      secondBeganNanos = now;
+      var second =
+          new DiskThroughput(
+              perSecond(journaledBytes, nanos),
+              perSecond(flushedBytes, nanos),
+              perSecond(fileFlushes, nanos),
+              perSecond(otherBytes, nanos),
+              false);
+      Saturation before = saturation;
+      saturation = before.after(second, queuedNanos.sumThenReset(), nanos);
+    }
+  }
+
+  private static long perSecond(LongAdder count, long nanos) {
+    return Math.round(count.sumThenReset() * 1e9 / nanos);
+  }
+}
