@@ -466,6 +466,9 @@ final class LeaderPartition implements PartitionRole {
       }
       log.appendRejected(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
     } else {
+      if (ReserveRule.isStored(log, batch)) { // its producer must not take a new epoch now
+        rejections.doubt(context.clock().monotonicNanos());
+      }
       noteRefused(batch);
     }
     CompletableFuture<ProduceResult> inTurn = new CompletableFuture<>();
