@@ -402,7 +402,7 @@ final class PartitionLane {
 
   private void endBadly(ProducerBatch batch, ErrorCode error, String reason) {
     noteEnd(batch);
-    batch.fail(
+    batch.refuse(
         new MillraceException(
             error,
             "sending "

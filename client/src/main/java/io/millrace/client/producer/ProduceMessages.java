@@ -23,8 +23,17 @@ final class ProduceMessages {
 
   private ProduceMessages() {}
 
-  /** The broker's result for one partition. */
-  record Answer(ErrorCode error, String reason, long baseOffset, long logAppendTime) {}
+  /**
+   * The broker's result for one partition.
+   *
+   * @param culprits why records are invalid, by their index in the batch (KIP-467)
+   */
+  record Answer(
+      ErrorCode error,
+      String reason,
+      Map<Integer, String> culprits,
+      long baseOffset,
+      long logAppendTime) {}
 
   /**
    * Builds a produce request. Older versions use topic names, newer ones topic ids.
@@ -82,19 +91,13 @@ final class ProduceMessages {
   private static Answer answer(PartitionProduceResponse partition) {
     ErrorCode error = ErrorCode.forCode(partition.errorCode());
     String said = partition.errorMessage();
-    StringBuilder reason = new StringBuilder(error.name());
-    if (said != null) {
-      reason.append(": ").append(said);
-    }
+    String reason = said == null ? error.name() : error.name() + ": " + said;
+    Map<Integer, String> culprits =
+        partition.recordErrors().isEmpty() ? Map.of() : new LinkedHashMap<>();
     for (var each : partition.recordErrors()) {
       String message = each.batchIndexErrorMessage();
-      if (message == null || message.equals(said)) {
-        reason.append(" (record ").append(each.batchIndex()).append(" of the batch)");
-      } else {
-        reason.append("; record ").append(each.batchIndex()).append(": ").append(message);
-      }
+      culprits.put(each.batchIndex(), message == null ? reason : error.name() + ": " + message);
     }
-    return new Answer(
-        error, reason.toString(), partition.baseOffset(), partition.logAppendTimeMs());
+    return new Answer(error, reason, culprits, partition.baseOffset(), partition.logAppendTimeMs());
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.client.producer;
 
+import io.millrace.client.BatchRefusedException;
 import io.millrace.client.MillraceException;
 import io.millrace.client.RecordHeader;
 import io.millrace.client.RecordMetadata;
@@ -15,7 +16,9 @@ import io.millrace.protocol.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,7 @@ final class ProducerBatch {
   private long reservedBytes;
   private int attempts;
   private long notBeforeNanos;
+  private Map<Integer, String> culprits = Map.of();
 
   ProducerBatch(
       TopicPartition partition,
@@ -251,14 +255,52 @@ final class ProducerBatch {
     done.complete(null);
   }
 
+  /** Notes the records that the last answer has named as invalid, with their reasons. */
+  void blame(Map<Integer, String> byIndex) {
+    culprits = byIndex;
+  }
+
+  /** Fails the records after a final answer, and tells the culprits from the other records. */
+  void refuse(MillraceException failure, SendLedger ledger) {
+    var first =
+        culprits.entrySet().stream()
+            .filter(one -> one.getKey() >= 0 && one.getKey() < records.size())
+            .findFirst()
+            .orElse(null);
+    if (first == null) {
+      fail(failure, ledger);
+      return;
+    }
+    var innocent =
+        new BatchRefusedException(
+            failure.error(),
+            "the record was not written to %s, because another record of its batch was refused: %s"
+                .formatted(partition, first.getValue()));
+    failEach(
+        index -> {
+          String reason = culprits.get(index);
+          return reason == null
+              ? innocent
+              : new MillraceException(
+                  failure.error(),
+                  "%s refused the record: %s (record %s of the batch)"
+                      .formatted(partition, reason, index));
+        },
+        ledger);
+  }
+
   void fail(MillraceException failure, SendLedger ledger) {
+    failEach(index -> failure, ledger);
+  }
+
+  private void failEach(IntFunction<MillraceException> failures, SendLedger ledger) {
     if (ended) {
       return;
     }
     ended = true;
     ledger.failed(records.size(), reservedBytes);
-    for (PendingRecord record : records) {
-      Ends.fail(record, failure);
+    for (int i = 0; i < records.size(); i++) {
+      Ends.fail(records.get(i), failures.apply(i));
     }
     done.complete(null);
   }

@@ -349,6 +349,7 @@ final class RecordSender {
             lane(partition).succeeded(batch, answer.baseOffset(), answer.logAppendTime());
           } else {
             boolean isUnknown = SendVerdict.leavesOutcomeUnknown(answer.error());
+            batch.blame(answer.culprits());
             failed(batch, answer.error(), isUnknown, answer.reason());
           }
         });
