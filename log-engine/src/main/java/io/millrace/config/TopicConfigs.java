@@ -346,6 +346,7 @@ public final class TopicConfigs {
     works(keys, TierKeys.COPY_LAG_BYTES, "log.remote.copy.lag.bytes");
     keys.add(new TopicConfigKey(TierKeys.COPY_DISABLE, null, true));
     keys.add(new TopicConfigKey(TierKeys.DELETE_ON_DISABLE, null, true));
+    SchemaValidation.KEYS.forEach(key -> keys.add(new TopicConfigKey(key, null, true)));
     KafkaTopicKeys.addTo(keys);
     return List.copyOf(keys);
   }

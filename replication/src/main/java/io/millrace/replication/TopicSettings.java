@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.api.Internal;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.config.SchemaValidation;
 import io.millrace.config.TopicConfigs;
 import io.millrace.config.TopicValues;
 import io.millrace.log.LogConfig;
@@ -36,6 +37,7 @@ public final class TopicSettings implements PartitionConfigSource {
    * @param shareDelayMaxMs how long such a header may delay a record
    * @param takesDeadLetters whether share groups may write their dead letters here
    * @param maxMessageBytes the largest batch of a client; dead letters may be larger
+   * @param schemaValidation null if the schema ids of records are not checked
    */
   public record Settings(
       LogConfig log,
@@ -48,7 +50,36 @@ public final class TopicSettings implements PartitionConfigSource {
       boolean shareHeaders,
       long shareDelayMaxMs,
       boolean takesDeadLetters,
-      int maxMessageBytes) {
+      int maxMessageBytes,
+      @Internal @Nullable SchemaValidation schemaValidation) {
+
+    /** Without schema validation. */
+    public Settings(
+        LogConfig log,
+        int minInSyncReplicas,
+        boolean uncleanLeaderElection,
+        boolean minInSyncIsSet,
+        long timestampBeforeMaxMs,
+        long timestampAfterMaxMs,
+        @Nullable Recompression recompression,
+        boolean shareHeaders,
+        long shareDelayMaxMs,
+        boolean takesDeadLetters,
+        int maxMessageBytes) {
+      this(
+          log,
+          minInSyncReplicas,
+          uncleanLeaderElection,
+          minInSyncIsSet,
+          timestampBeforeMaxMs,
+          timestampAfterMaxMs,
+          recompression,
+          shareHeaders,
+          shareDelayMaxMs,
+          takesDeadLetters,
+          maxMessageBytes,
+          null);
+    }
 
     /** With the log's limit for all batches. */
     public Settings(
@@ -255,7 +286,8 @@ public final class TopicSettings implements PartitionConfigSource {
         values.get(TopicConfigs.SHARE_HEADERS),
         values.get(TopicConfigs.SHARE_DELAY_MAX_MS),
         values.get(TopicConfigs.DEAD_LETTERS_ENABLED),
-        values.get(TopicConfigs.MAX_MESSAGE_BYTES));
+        values.get(TopicConfigs.MAX_MESSAGE_BYTES),
+        SchemaValidation.of(values));
   }
 
   /**

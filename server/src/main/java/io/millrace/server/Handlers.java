@@ -35,6 +35,8 @@ import io.millrace.server.handler.view.ViewRoutes;
 import io.millrace.server.hosting.ShareService;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.validation.SchemaIndex;
+import io.millrace.server.validation.SchemaValidator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -98,6 +100,14 @@ final class Handlers {
   }
 
   private List<Route<?>> recordRoutes(MisdirectedClients misdirected, SplittableRandom random) {
+    var validator =
+        new SchemaValidator(
+            node.nodeId(),
+            metadata::image,
+            node.clock(),
+            () -> node.parts().find(SchemaIndex.class));
+    node.health().add("the schemas of records", validator::report);
+    node.metrics().add(validator::collect);
     return RecordRoutes.of(
         node.config().network(),
         metadata,
@@ -109,6 +119,7 @@ final class Handlers {
         budgets.of(HeapShare.FETCH_SESSIONS),
         budgets.reads(),
         misdirected,
+        validator,
         node.metrics());
   }
 

@@ -21,7 +21,6 @@ import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.config.RegistryConfig;
-import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.schemas.LocalRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -44,18 +43,16 @@ public final class RegistryService implements NodeService, LocalRegistry {
   private final Endpoint address;
   private final ListenerRules listener;
   private final HttpServer server;
+  private final RegistryCopy copy;
   private final ScheduledExecutorService timers;
   private volatile String url = "";
   private volatile @Nullable RestApi api;
-  private @Nullable Store store;
-
-  /** Confined to the thread of the timers. */
-  private long countedBytes;
 
   public RegistryService(NodeContext context, RegistryConfig config) {
     HttpConfig http = HttpConfig.of(context.config());
     this.context = context;
     this.config = config;
+    this.copy = new RegistryCopy(context, true);
     this.address = requireNonNull(config.address());
     this.listener = new ListenerRules(context, http);
     this.timers =
@@ -87,6 +84,7 @@ public final class RegistryService implements NodeService, LocalRegistry {
           "Set schema.registry.listener to another host:port, or to off.",
           e);
     }
+    copy.start();
     context.parts().add(LocalRegistry.class, this);
     LOG.info("serving the schema registry, node={} url={}", context.nodeId(), url);
   }
@@ -107,16 +105,15 @@ public final class RegistryService implements NodeService, LocalRegistry {
     var history = new NodeHistory(context, node);
     var capacity = new Capacity(config.maxSchemas(), config.maxBytes());
     var opened =
-        new Store(context.nodeId(), context.schemaLog(), context.clock(), capacity, history);
-    store = opened;
+        new Store(
+            context.nodeId(),
+            context.schemaLog(),
+            context.clock(),
+            capacity,
+            history,
+            copy.follower());
     api = new RestApi(context.nodeId(), opened, history);
     new RegistryHealth(context.nodeId(), opened, capacity).publish(context);
-    timers.scheduleWithFixedDelay(
-        TaskFailures.reportingUnless(
-            timers::isShutdown, () -> context.running().ifPresent(same -> refresh(opened))),
-        0,
-        1,
-        TimeUnit.SECONDS);
     long reloadMs = context.config().listeners().tls().reloadIntervalMs();
     if (reloadMs > 0) {
       timers.scheduleWithFixedDelay(
@@ -125,14 +122,6 @@ public final class RegistryService implements NodeService, LocalRegistry {
           reloadMs,
           TimeUnit.MILLISECONDS);
     }
-  }
-
-  /** Schemas count as state, so that other state can use the heap of a registry that is empty. */
-  private void refresh(Store schemas) {
-    schemas.refresh();
-    long bytes = schemas.known().bytes();
-    context.budgets().of(HeapShare.TOTAL).add(bytes - countedBytes);
-    countedBytes = bytes;
   }
 
   @Override
@@ -163,10 +152,7 @@ public final class RegistryService implements NodeService, LocalRegistry {
   public void drain() {
     api = null;
     timers.shutdownNow();
-    // Before the node's network threads end, which the store uses.
-    if (store != null) {
-      store.close();
-    }
+    copy.drain();
   }
 
   @Override

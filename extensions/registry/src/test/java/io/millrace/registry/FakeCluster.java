@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /** A topic in memory with its faults, and registries on it. */
@@ -27,6 +28,7 @@ final class FakeCluster implements SchemaLog, ClusterHistory, AutoCloseable {
   final List<Store> stores = new CopyOnWriteArrayList<>();
   volatile Capacity capacity = new Capacity(10_000, 32 << 20);
   volatile BooleanSupplier losesMessage = () -> false;
+  final AtomicInteger reads = new AtomicInteger();
   volatile boolean isDown;
   volatile boolean hasLink;
   volatile long nowMillis;
@@ -67,6 +69,7 @@ final class FakeCluster implements SchemaLog, ClusterHistory, AutoCloseable {
 
   @Override
   public synchronized SchemaLog.Page read(SchemaLog.Position from) throws IOException {
+    reads.incrementAndGet();
     if (isDown) {
       throw new IOException("no leader");
     }

@@ -1,5 +1,6 @@
 package io.millrace.protocol.record;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.BatchValidation.Invalid;
 import io.millrace.protocol.record.BatchValidation.Valid;
@@ -24,6 +25,7 @@ public final class RecordBatchValidator {
 
   private final ByteBuffer buffer;
   private final int maxBatchBytes;
+  private SchemaIdField.@Nullable Visitor schemaIds;
   private int batches;
   private long count;
   private long decompressedBytes;
@@ -51,10 +53,21 @@ public final class RecordBatchValidator {
    */
   public static BatchValidation validateProduce(
       MemoryRecords records, ProduceLimits limits, LongConsumer decompressed) {
+    return validateProduce(records, limits, decompressed, null);
+  }
+
+  /** Also shows the schema ids of the records to a visitor, without a second decompression. */
+  @Internal
+  public static BatchValidation validateProduce(
+      MemoryRecords records,
+      ProduceLimits limits,
+      LongConsumer decompressed,
+      SchemaIdField.@Nullable Visitor schemaIds) {
     if (records.sizeInBytes() == 0) {
       return new Invalid(ErrorCode.INVALID_RECORD, "no record batch");
     }
     RecordBatchValidator validator = new RecordBatchValidator(records, limits.maxBatchBytes());
+    validator.schemaIds = schemaIds;
     BatchValidation validation = validator.produce(limits);
     decompressed.accept(validator.decompressedBytes);
     return validation;
@@ -275,6 +288,9 @@ public final class RecordBatchValidator {
       RecordBatch batch, RecordWalker walker, long maxBytes, ProduceLimits limits) {
     if (limits.keysRequired()) {
       walker.requireKeys();
+    }
+    if (schemaIds != null) {
+      walker.showSchemaIdsTo(schemaIds);
     }
     try {
       walker.walk(batch.recordCount(), batch.baseTimestamp(), maxBytes);

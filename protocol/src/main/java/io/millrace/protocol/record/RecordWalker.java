@@ -1,5 +1,8 @@
 package io.millrace.protocol.record;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.millrace.protocol.record.SchemaIdField.Form;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serial;
@@ -27,6 +30,8 @@ final class RecordWalker {
   private static final int MAX_NAMED_RECORDS = 100;
 
   private static final byte[] NO_CHUNK = {};
+  private static final byte[] KEY_ID_HEADER = "__key_schema_id".getBytes(US_ASCII);
+  private static final byte[] VALUE_ID_HEADER = "__value_schema_id".getBytes(US_ASCII);
 
   private final @Nullable InputStream source; // null: everything is in the window already
   private final ByteBuffer window;
@@ -39,6 +44,20 @@ final class RecordWalker {
   private long minTimestamp = Long.MAX_VALUE;
   private final List<Integer> withoutKey = new ArrayList<>(0);
   private boolean keysRequired;
+  private @Nullable SchemaIds schemaIds;
+
+  /** The ids of the current record, and who gets them. */
+  private static final class SchemaIds {
+    final SchemaIdField.Visitor visitor;
+    final SchemaIdField key = new SchemaIdField();
+    final SchemaIdField value = new SchemaIdField();
+    final SchemaIdField keyHeader = new SchemaIdField();
+    final SchemaIdField valueHeader = new SchemaIdField();
+
+    SchemaIds(SchemaIdField.Visitor visitor) {
+      this.visitor = visitor;
+    }
+  }
 
   private RecordWalker(@Nullable InputStream source, ByteBuffer window, byte[] chunk, int limit) {
     this.source = source;
@@ -92,6 +111,11 @@ final class RecordWalker {
     keysRequired = true;
   }
 
+  /** Reads the schema ids of the records in the same pass. */
+  void showSchemaIdsTo(SchemaIdField.Visitor visitor) {
+    schemaIds = new SchemaIds(visitor);
+  }
+
   /** The first records without a key, by index; at most {@link #MAX_NAMED_RECORDS}. */
   List<Integer> recordsWithoutKey() {
     return withoutKey;
@@ -125,9 +149,13 @@ final class RecordWalker {
     if (keysRequired && keyLength == -1 && withoutKey.size() < MAX_NAMED_RECORDS) {
       withoutKey.add(index);
     }
-    skipField(keyLength, end, index);
-    skipField(varint(), end, index);
-    skipHeaders(end, index);
+    if (schemaIds == null) {
+      skipField(keyLength, end, index);
+      skipField(varint(), end, index);
+      skipHeaders(end, index);
+    } else {
+      readSchemaIds(schemaIds, keyLength, end, index);
+    }
     if (before + position != end) {
       throw new BadRecord(
           "record "
@@ -140,18 +168,97 @@ final class RecordWalker {
   }
 
   private void skipHeaders(long end, int index) throws BadRecord, IOException {
+    for (int left = headerCount(end, index); left > 0; left--) {
+      skipField(headerKeyLength(index), end, index);
+      skipField(varint(), end, index);
+    }
+  }
+
+  private int headerCount(long end, int index) throws BadRecord, IOException {
     int headers = varint();
     if (headers < 0 || headers > (end - before - position) / 2) { // a header has two lengths
       throw new BadRecord("record " + index + " claims " + headers + " headers");
     }
-    for (int i = 0; i < headers; i++) {
-      int keyLength = varint();
-      if (keyLength < 0) {
-        throw new BadRecord("record " + index + " has a header without key");
-      }
-      skipField(keyLength, end, index);
-      skipField(varint(), end, index);
+    return headers;
+  }
+
+  private int headerKeyLength(int index) throws BadRecord, IOException {
+    int length = varint();
+    if (length < 0) {
+      throw new BadRecord("record " + index + " has a header without key");
     }
+    return length;
+  }
+
+  /** As in Confluent's deserializers, the last header with the name counts before the data. */
+  private void readSchemaIds(SchemaIds ids, int keyLength, long end, int index)
+      throws BadRecord, IOException {
+    readId(ids.key, keyLength, end, index);
+    readId(ids.value, varint(), end, index);
+    SchemaIdField key = ids.key;
+    SchemaIdField value = ids.value;
+    for (int left = headerCount(end, index); left > 0; left--) {
+      int length = headerKeyLength(index);
+      boolean isForKey = length == KEY_ID_HEADER.length;
+      if (!readName(isForKey ? KEY_ID_HEADER : VALUE_ID_HEADER, length, end, index)) {
+        skipField(varint(), end, index);
+      } else if (isForKey) {
+        readId(ids.keyHeader, varint(), end, index);
+        key = choose(ids.keyHeader, ids.key);
+      } else {
+        readId(ids.valueHeader, varint(), end, index);
+        value = choose(ids.valueHeader, ids.value);
+      }
+    }
+    ids.visitor.visit(index, key, value);
+  }
+
+  private static SchemaIdField choose(SchemaIdField header, SchemaIdField data) {
+    return header.form() == Form.NULL || data.form() == Form.NULL ? data : header;
+  }
+
+  /** Passes the key of a header, and returns whether it is the expected one. */
+  private boolean readName(byte[] expected, int length, long end, int index)
+      throws BadRecord, IOException {
+    if (length != expected.length || length > end - bytesRead()) {
+      skipField(length, end, index);
+      return false;
+    }
+    boolean isEqual = true;
+    for (byte letter : expected) {
+      isEqual &= readByte() == letter;
+    }
+    return isEqual;
+  }
+
+  /** Passes a field, and keeps the id at its start. */
+  private void readId(SchemaIdField id, int length, long end, int index)
+      throws BadRecord, IOException {
+    if (length <= Integer.BYTES || length > end - bytesRead()) {
+      id.set(length < 0 ? Form.NULL : Form.NONE, 0, 0);
+      skipField(length, end, index);
+      return;
+    }
+    byte magic = readByte();
+    int left = length - 1;
+    if (magic == 0) {
+      id.set(Form.NUMBER, 0, bigEndian(Integer.BYTES));
+      left -= Integer.BYTES;
+    } else if (magic == 1 && left >= 2 * Long.BYTES) {
+      id.set(Form.GUID, bigEndian(Long.BYTES), bigEndian(Long.BYTES));
+      left -= 2 * Long.BYTES;
+    } else {
+      id.set(Form.NONE, 0, 0);
+    }
+    skipField(left, end, index);
+  }
+
+  private long bigEndian(int bytes) throws BadRecord, IOException {
+    long value = 0;
+    for (int i = 0; i < bytes; i++) {
+      value = (value << 8) | (readByte() & 0xff);
+    }
+    return value;
   }
 
   private void skipField(int length, long end, int index) throws BadRecord, IOException {

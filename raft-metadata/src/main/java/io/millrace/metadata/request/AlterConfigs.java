@@ -102,6 +102,7 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
         if (isTrue(wanted.get(Tiering.ENABLE))) {
           changes.addAll(Tiering.turnOn(image));
         }
+        changes.addAll(ValidatedTopics.changesFor(image, wanted));
         // Removing a topic's own "false" can allow it as well, because of the default.
         if (wanted.containsKey(MetadataImage.UNCLEAN_ELECTION)) {
           electIn.addAll(topicsUnder(image, change.resource()));
@@ -216,7 +217,8 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
         .entrySet()
         .removeIf(entry -> Objects.equals(entry.getValue(), present.get(entry.getKey())));
     if (resource.type() == ConfigResource.Type.TOPIC) {
-      return Tiering.checkChange(image, context, resource.name(), wanted);
+      Result tiering = Tiering.checkChange(image, context, resource.name(), wanted);
+      return tiering.isOk() ? ValidatedTopics.check(image, context, wanted) : tiering;
     }
     return wanted.containsKey(RevokedKey.CONFIG)
         ? Revocations.plan(image, context, resource, wanted)

@@ -108,6 +108,10 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly, long req
         if (!tiering.isOk()) {
           throw new RejectedException(tiering);
         }
+        Result validation = ValidatedTopics.check(image, context, topic.configs());
+        if (!validation.isOk()) {
+          throw new RejectedException(validation);
+        }
         List<List<Integer>> assignment = assignment(context, topic, partitions);
         Uuid id = newId(context, topic.name());
         List<MetadataChange> writes = writes(topic, id, assignment, partitions);
@@ -117,6 +121,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly, long req
         names = names.with(topic.name(), id);
         if (!validateOnly) {
           changes.addAll(writes);
+          changes.addAll(ValidatedTopics.changesFor(image, topic.configs()));
           if (Tiering.isEnabled(topic.configs())) {
             changes.addAll(Tiering.turnOn(image));
           }

@@ -120,6 +120,7 @@ public record RestoreTopic(
     }
     creation.clear();
     creation.addAll(Tiering.turnOn(image));
+    creation.addAll(ValidatedTopics.changesFor(image, topic.configs()));
     creation.add(period.keep(new TopicImage(id, topic.name(), partitions), topic.configs(), image));
   }
 

@@ -96,6 +96,48 @@ class FeaturesTest {
   }
 
   @Test
+  void schemaValidation_isRefusedUntilEveryNodeSupportsIt_andThenRaisesTheFeature() {
+    startTwoBrokersOfWhichOneReports();
+    String key = "confluent.value.schema.validation";
+    var change = new AlterConfigs.Change(key, AlterConfigs.Operation.SET, "true");
+    var turnOn =
+        new AlterConfigs(
+            List.of(
+                new AlterConfigs.ResourceChange(ConfigResource.topic("a"), List.of(change), false)),
+            false);
+
+    assertThat(create("a", Map.of(key, "true"))).contains("schema validation", "node 2");
+    assertThat(create("a", Map.of(key, "false"))).isNull();
+    assertThat(cluster.await(turnOn).resources().get(0).result().message()).contains("node 2");
+    assertThat(Feature.SCHEMA_VALIDATION.level(cluster.image())).isZero();
+
+    cluster.leader().featuresReported(2, 2, Feature.supported());
+    assertThat(cluster.await(turnOn).resources().get(0).result().isOk()).isTrue();
+    assertThat(Feature.missingFrom(Map.of(), cluster.image()))
+        .isEqualTo("millrace.schema.validation=1");
+  }
+
+  @Test
+  void newTopicWithSchemaValidation_raisesTheFeature() {
+    startTwoBrokersOfWhichOneReports();
+    cluster.leader().featuresReported(2, 2, Feature.supported());
+
+    assertThat(create("a", Map.of("confluent.key.schema.validation", "TRUE"))).isNull();
+
+    assertThat(Feature.SCHEMA_VALIDATION.level(cluster.image())).isEqualTo(1);
+  }
+
+  private @Nullable String create(String name, Map<String, String> configs) {
+    var topic = new CreateTopics.NewTopic(name, 1, 1, Map.of(), configs);
+    return cluster
+        .await(new CreateTopics(List.of(topic), false))
+        .topics()
+        .get(0)
+        .result()
+        .message();
+  }
+
+  @Test
   void tieredTopic_isRefusedUntilEveryNodeSupportsIt_andThenRaisesTheFeature() {
     startTwoBrokersOfWhichOneReports();
     CreateTopics create =

@@ -147,6 +147,11 @@ public enum Metric {
   REGISTRY_SCHEMAS(Type.GAUGE, "Schemas in the registry, including soft-deleted ones."),
   REGISTRY_BYTES(Type.GAUGE, "Estimated heap of the schema registry."),
   REGISTRY_CHANGES(Type.COUNTER, "Changes that this node has written to the schema registry."),
+  SCHEMA_VALIDATION_RECORDS(
+      Type.COUNTER,
+      "Records that did not pass schema validation: refused, reported, or undecided for want of the registry.",
+      "topic",
+      "outcome"),
 
   // ---- queues
   QUEUE_DEAD_LETTERS(

@@ -20,6 +20,8 @@ import io.millrace.api.Internal;
 import io.millrace.client.ConfigEntry;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.config.SchemaValidation;
+import io.millrace.config.SchemaValidation.Part;
 import io.millrace.config.TierKeys;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +83,12 @@ public record ConfigComparison(
    * @param defaults those that this cluster's brokers set, by the names that topics use
    * @param hasStore whether this cluster can tier topics
    */
-  public record Rules(Map<String, String> defaults, boolean keepHistory, boolean hasStore) {}
+  @Internal
+  public record Rules(
+      Map<String, String> defaults,
+      boolean keepHistory,
+      boolean hasStore,
+      ValidationSupport validation) {}
 
   /**
    * A config that decides what a topic accepts or keeps, and so counts even if it is inherited.
@@ -125,7 +133,8 @@ public record ConfigComparison(
   private static final List<String> TIERING =
       List.of(TierKeys.ENABLE.name(), "local.retention.ms", "local.retention.bytes");
 
-  public static ConfigComparison of(List<ConfigEntry> source, Target target, Rules rules) {
+  public static ConfigComparison of(
+      String topic, List<ConfigEntry> source, Target target, Rules rules) {
     var result =
         new ConfigComparison(
             new TreeMap<>(target.own()),
@@ -133,12 +142,13 @@ public record ConfigComparison(
             new TreeSet<>(target.ignored()),
             new ArrayList<>(),
             new ArrayList<>());
-    new Steps(SourceSettings.of(source), target, rules, result).run();
+    new Steps(topic, SourceSettings.of(source), target, rules, result).run();
     return result;
   }
 
   /** Fills in the result. */
-  private record Steps(SourceSettings source, Target target, Rules rules, ConfigComparison result) {
+  private record Steps(
+      String topic, SourceSettings source, Target target, Rules rules, ConfigComparison result) {
 
     void run() {
       result.ignored.removeIf(key -> !"-1".equals(source.values().get(key)));
@@ -149,6 +159,7 @@ public record ConfigComparison(
           compare(essential);
         }
       }
+      compareValidation();
       copyOwn();
       if (target.origin() != Origin.REVERSED) { // a former source is as it was
         compareTiering();
@@ -247,11 +258,69 @@ public record ConfigComparison(
       return key.equals(SHARE_HEADERS) || key.equals(SHARE_DELAY_MAX_MS);
     }
 
+    /** Validation stays off while it would refuse valid records, so that a failover is safe. */
+    private void compareValidation() {
+      Map<String, String> wanted = new TreeMap<>();
+      for (ConfigKey<?> config : SchemaValidation.KEYS) {
+        String key = config.name();
+        String value = source.values().get(key);
+        if (value != null
+            && (source.own().contains(key) || !isSame(key, value, config.defaultText()))) {
+          wanted.put(key, value);
+        }
+      }
+      List<Part> checked =
+          Stream.of(Part.values()).filter(part -> source.isTrue(part.enable().name())).toList();
+      if (!wanted.isEmpty() && !rules.validation().isSupported()) {
+        if (!checked.isEmpty()) {
+          result.blockers.add(
+              "the source validates schemas, which some nodes of this cluster cannot. Upgrade them");
+        }
+        return;
+      }
+      String mode = SchemaValidation.MODE.name();
+      if (!SchemaValidation.REPORT.equals(wanted.getOrDefault(mode, target.own().get(mode)))) {
+        checked.forEach(part -> requireSchemas(part, wanted));
+      }
+      wanted.forEach(
+          (key, value) -> {
+            if (problem(key, value) == null) {
+              set(key, value);
+              result.copied.add(key);
+            }
+          });
+    }
+
+    private void requireSchemas(Part part, Map<String, String> wanted) {
+      String enable = part.enable().name();
+      String strategy = wanted.getOrDefault(part.strategy().name(), part.strategy().defaultText());
+      String problem = problem(part.strategy().name(), strategy);
+      String otherwise =
+          ", or set %s=%s on the mirror"
+              .formatted(SchemaValidation.MODE.name(), SchemaValidation.REPORT);
+      if (problem != null) {
+        wanted.remove(enable);
+        result.blockers.add(
+            "a config of the source cannot be copied: "
+                + problem
+                + ". Change it there"
+                + otherwise);
+      } else if (!rules.validation().hasSchemas(topic, part, part.strategy().parse(strategy))) {
+        if (!Boolean.parseBoolean(target.own().get(enable))) {
+          wanted.remove(enable);
+        }
+        result.blockers.add(
+            "the source has %s=true, but the registry here has no subject for it. Run 'millrace schemas import'%s"
+                .formatted(enable, otherwise));
+      }
+    }
+
     private void copyOwn() {
       List<String> unusable = new ArrayList<>();
       for (String key : source.own()) {
         String value = Objects.requireNonNull(source.values().get(key));
         if (OF_THE_CLUSTER.matcher(key).matches()
+            || ConfigKey.find(SchemaValidation.KEYS, key) != null
             || ESSENTIAL.stream().anyMatch(one -> one.key.name().equals(key))) {
           continue;
         }

@@ -51,7 +51,8 @@ public final class ConfigSync {
       List<ConfigEntry> entries = source.get(topic.name());
       if (entries != null) {
         Target target = target(round, topic.topic());
-        all.add(new Compared(topic, target, ConfigComparison.of(entries, target, rules)));
+        all.add(
+            new Compared(topic, target, ConfigComparison.of(topic.name(), entries, target, rules)));
       }
     }
     all.forEach(one -> report(round, one.topic.name(), one.target, one.result));
@@ -199,7 +200,8 @@ public final class ConfigSync {
     return new ConfigComparison.Rules(
         defaults,
         round.link().settings().keepHistory(),
-        RemoteStorageConfig.of(local.config()).isEnabled());
+        RemoteStorageConfig.of(local.config()).isEnabled(),
+        new LocalValidation(round));
   }
 
   static Target newTarget(int replicas) {

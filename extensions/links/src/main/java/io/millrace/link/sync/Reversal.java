@@ -144,7 +144,7 @@ public record Reversal(LocalCluster local, Mirrored topic) {
         continue;
       }
       var target = ConfigSync.target(round, topic, ConfigSync.reversedEntry(otherKeepsHistory));
-      var comparison = ConfigComparison.of(entries, target, rules);
+      var comparison = ConfigComparison.of(topic.name(), entries, target, rules);
       ConfigSync.report(round, topic.name(), target, comparison);
       for (var change : ConfigSync.changes(target.own(), comparison.configs())) {
         round.note(
@@ -226,7 +226,8 @@ public record Reversal(LocalCluster local, Mirrored topic) {
   /** The new copy has the configs and the replicas of the topic that it replaces. */
   private CreateMirrors replacement(Round round, TopicView there, List<ConfigEntry> source) {
     var target = ConfigSync.target(round, topic.topic());
-    var configs = ConfigComparison.of(source, target, ConfigSync.rules(round)).configs();
+    var configs =
+        ConfigComparison.of(topic.name(), source, target, ConfigSync.rules(round)).configs();
     List<PartitionImage> partitions = topic.topic().partitions();
     boolean staysInPlace =
         partitions.size() == there.partitionCount()

@@ -201,7 +201,7 @@ public final class TopicSync {
     for (TopicView topic : topics) {
       List<ConfigEntry> entries = configs.get(topic.name());
       if (entries != null && topic.isUsable()) {
-        var comparison = ConfigComparison.of(entries, target, rules);
+        var comparison = ConfigComparison.of(topic.name(), entries, target, rules);
         if (reports) {
           ConfigSync.report(round, topic.name(), target, comparison);
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigEntry.Source;
+import io.millrace.config.SchemaValidation.Part;
+import io.millrace.config.SchemaValidation.Strategy;
 import io.millrace.config.TopicConfigs;
 import io.millrace.config.TopicValues;
 import io.millrace.link.config.ConfigComparison.Origin;
@@ -21,7 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigComparisonTest {
   private static final String MAX = "9223372036854775807";
-  private static final Rules PLAIN = new Rules(Map.of(), false, false);
+  private static final String VALIDATE = "confluent.value.schema.validation";
+  private static final String STRATEGY = "confluent.value.subject.name.strategy";
+  private static final Support READY = new Support(true, true);
+  private static final Rules PLAIN = new Rules(Map.of(), false, false, READY);
   private static final Target NEW = new Target(Origin.NEW, 1, Map.of(), Set.of(), Set.of());
 
   /** What every broker reports. */
@@ -46,7 +51,7 @@ class ConfigComparisonTest {
             + " | message.timestamp.after.max.ms=9 message.timestamp.before.max.ms=7"
       })
   void valuesOfOtherBrokers_areTranslated(String there, String here) {
-    var result = ConfigComparison.of(source(there, ""), NEW, PLAIN);
+    var result = ConfigComparison.of("orders", source(there, ""), NEW, PLAIN);
 
     assertThat(result.configs()).containsAllEntriesOf(configs(here));
     assertThat(result.blockers()).isEmpty();
@@ -67,7 +72,7 @@ class ConfigComparisonTest {
         "message.timestamp.after.max.ms=-1 | message.timestamp.after.max.ms=" + MAX
       })
   void invalidValue_blocksThePromotion_andLosesNothingInAFailover(String there, String here) {
-    var result = ConfigComparison.of(source(there, ""), NEW, PLAIN);
+    var result = ConfigComparison.of("orders", source(there, ""), NEW, PLAIN);
 
     assertThat(result.configs()).containsAllEntriesOf(configs(here));
     assertThat(result.blockers()).hasSize(1);
@@ -84,7 +89,8 @@ class ConfigComparisonTest {
                 + " message.timestamp.before.max.ms=1 message.timestamp.after.max.ms=1"
                 + " share.headers.enable=true");
 
-    var result = ConfigComparison.of(source("", ""), NEW, new Rules(odd, false, false));
+    var result =
+        ConfigComparison.of("orders", source("", ""), NEW, new Rules(odd, false, false, READY));
 
     var here = new TopicValues(result.configs(), odd);
     var usual = new TopicValues(result.configs(), Map.of());
@@ -96,6 +102,7 @@ class ConfigComparisonTest {
   void harmlessDifferences_areOnlyNamed() {
     var result =
         ConfigComparison.of(
+            "orders",
             source(
                 "segment.ms=-1 redpanda.remote.read=true flush.ms=5 remote.storage.enable=true",
                 "min.insync.replicas=2 max.compaction.lag.ms=0"),
@@ -117,7 +124,7 @@ class ConfigComparisonTest {
   void configThatTheSourceDoesNotReport_canBeSetOnTheMirror() {
     var mirror = new Target(Origin.CREATED, 1, configs("retention.ms=5"), Set.of(), Set.of());
 
-    assertThat(ConfigComparison.of(List.of(), mirror, PLAIN).configs())
+    assertThat(ConfigComparison.of("orders", List.of(), mirror, PLAIN).configs())
         .containsEntry("retention.ms", "5");
   }
 
@@ -126,7 +133,7 @@ class ConfigComparisonTest {
     var own = configs("segment.ms=5 segment.bytes=5000");
     var mirror = new Target(Origin.CREATED, 1, own, Set.of("segment.ms"), Set.of());
 
-    var result = ConfigComparison.of(source("index.interval.bytes=9", ""), mirror, PLAIN);
+    var result = ConfigComparison.of("orders", source("index.interval.bytes=9", ""), mirror, PLAIN);
 
     assertThat(result.configs()).containsKey("segment.bytes").doesNotContainKey("segment.ms");
     assertThat(result.copied()).containsExactly("index.interval.bytes");
@@ -136,19 +143,19 @@ class ConfigComparisonTest {
   void queueThatInheritsALongerRetention_blocksThePromotion() {
     var queue = source("share.headers.enable=true", "retention.ms=-1");
 
-    var result = ConfigComparison.of(queue, NEW, PLAIN);
+    var result = ConfigComparison.of("orders", queue, NEW, PLAIN);
 
     assertThat(result.configs()).doesNotContainKey("retention.ms");
     assertThat(result.blockers()).singleElement().asString().contains("inherits its retention");
-    var raised = new Rules(configs("retention.ms=-1"), false, false);
-    assertThat(ConfigComparison.of(queue, NEW, raised).blockers()).isEmpty();
+    var raised = new Rules(configs("retention.ms=-1"), false, false, READY);
+    assertThat(ConfigComparison.of("orders", queue, NEW, raised).blockers()).isEmpty();
   }
 
   @Test
   void delaysThatTheSourceAllowsByDefault_areAllowedHere() {
     var inherited = source("", "share.headers.enable=true share.delay.max.ms=999999999999");
 
-    assertThat(ConfigComparison.of(inherited, NEW, PLAIN).configs())
+    assertThat(ConfigComparison.of("orders", inherited, NEW, PLAIN).configs())
         .containsEntry("share.headers.enable", "true")
         .containsEntry("share.delay.max.ms", "999999999999");
   }
@@ -158,8 +165,8 @@ class ConfigComparisonTest {
     var own = configs("retention.ms=5");
     var former = new Target(Origin.REVERSED, 1, own, Set.of(), ConfigComparison.RETENTION);
 
-    var kept = ConfigComparison.of(source("retention.ms=-1", ""), former, PLAIN);
-    var changed = ConfigComparison.of(source("retention.ms=9", ""), former, PLAIN);
+    var kept = ConfigComparison.of("orders", source("retention.ms=-1", ""), former, PLAIN);
+    var changed = ConfigComparison.of("orders", source("retention.ms=9", ""), former, PLAIN);
 
     assertThat(kept.configs())
         .containsEntry("retention.ms", "5")
@@ -167,6 +174,63 @@ class ConfigComparisonTest {
     assertThat(kept.ignored()).contains("retention.ms");
     assertThat(changed.configs()).containsEntry("retention.ms", "9");
     assertThat(changed.ignored()).doesNotContain("retention.ms");
+  }
+
+  private record Support(boolean isSupported, boolean hasAny) implements ValidationSupport {
+    @Override
+    public boolean hasSchemas(String topic, Part part, Strategy strategy) {
+      return hasAny;
+    }
+  }
+
+  private static ConfigComparison compare(List<ConfigEntry> source, Target target, Support here) {
+    return ConfigComparison.of("orders", source, target, new Rules(Map.of(), false, false, here));
+  }
+
+  @Test
+  void validation_isCopiedWithTheStrategyThatTheSourceInherits() {
+    var result = compare(source(VALIDATE + "=true", STRATEGY + "=RecordNameStrategy"), NEW, READY);
+
+    assertThat(result.configs())
+        .containsEntry(VALIDATE, "true")
+        .containsEntry(STRATEGY, "RecordNameStrategy");
+    assertThat(result.copied()).containsExactlyInAnyOrder(VALIDATE, STRATEGY);
+    assertThat(result.blockers()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, true, TopicNameStrategy, Upgrade",
+    "true, false, TopicNameStrategy, schemas import",
+    "true, true, com.example.OwnStrategy, com.example.OwnStrategy"
+  })
+  void validationThatCannotWorkHere_blocksThePromotion_andRefusesNothingAfterAFailover(
+      boolean isSupported, boolean hasSchemas, String strategy, String advice) {
+    var checked = source(VALIDATE + "=true " + STRATEGY + "=" + strategy, "");
+
+    var result = compare(checked, NEW, new Support(isSupported, hasSchemas));
+
+    assertThat(result.configs()).doesNotContainKey(VALIDATE);
+    assertThat(result.blockers()).singleElement().asString().contains(advice);
+  }
+
+  @Test
+  void mirrorThatOnlyReports_needsNoSchemas() {
+    var own = configs("schema.validation.mode=report");
+    var mirror = new Target(Origin.CREATED, 1, own, Set.of(), Set.of());
+
+    var result = compare(source(VALIDATE + "=true", ""), mirror, new Support(true, false));
+
+    assertThat(result.configs()).containsAllEntriesOf(own).containsEntry(VALIDATE, "true");
+    assertThat(result.blockers()).isEmpty();
+  }
+
+  @Test
+  void validationThatIsOff_isNotCopiedToNodesThatDoNotKnowIt() {
+    var result = compare(source(VALIDATE + "=false", ""), NEW, new Support(false, false));
+
+    assertThat(result.configs()).doesNotContainKey(VALIDATE);
+    assertThat(result.blockers()).isEmpty();
   }
 
   private static List<ConfigEntry> source(String own, String inherited) {

@@ -3,6 +3,7 @@ package io.millrace.registry.store;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.server.schemas.SchemaLog;
@@ -18,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a copy of the topic, on a thread of its own. Callers that wait together share one read. */
-final class Follower implements AutoCloseable {
+@Internal
+public final class Follower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
   /** After that it reads all again, long before compaction can have removed a tombstone. */
@@ -34,7 +36,7 @@ final class Follower implements AutoCloseable {
   /** The read that has not begun yet. Guarded by this. */
   private @Nullable CompletableFuture<State> next;
 
-  Follower(int nodeId, SchemaLog log, Clock clock) {
+  public Follower(int nodeId, SchemaLog log, Clock clock) {
     this.log = log;
     this.clock = clock;
     this.thread =
@@ -42,16 +44,16 @@ final class Follower implements AutoCloseable {
             new DefaultThreadFactory("registry-reader@" + nodeId, true));
   }
 
-  State known() {
+  public State known() {
     return known;
   }
 
-  boolean isOutdated() {
+  public boolean isOutdated() {
     return isOutdated;
   }
 
   /** A read that has begun could miss a change, so the caller waits for the next one. */
-  synchronized CompletableFuture<State> refresh() {
+  public synchronized CompletableFuture<State> refresh() {
     if (next == null) {
       next = new CompletableFuture<>();
       thread.execute(this::read);

@@ -3,6 +3,7 @@ package io.millrace.registry.store;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.schemas.CompatibilityLevel;
 import io.millrace.server.schemas.SchemaLog.Entry;
@@ -95,6 +96,11 @@ public final class State {
     return usesFrom(id, subject).takeWhile(one -> one.subject().equals(subject));
   }
 
+  @Internal
+  public Stream<Version> usesWithPrefix(int id, String prefix) {
+    return usesFrom(id, prefix).takeWhile(one -> one.subject().startsWith(prefix));
+  }
+
   /** The ids of the schemas that refer to a version. */
   public Stream<Integer> referrers(VersionKey key) {
     return stream(referrers.get(key).values());
@@ -134,6 +140,12 @@ public final class State {
 
   public String topicId() {
     return position.topicId().toString();
+  }
+
+  /** False until the cluster's first registration, and before the first read. */
+  @Internal
+  public boolean hasTopic() {
+    return !position.equals(Position.START);
   }
 
   public int schemaCount() {

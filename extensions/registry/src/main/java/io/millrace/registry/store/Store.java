@@ -2,6 +2,7 @@ package io.millrace.registry.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.TaskFailures;
@@ -46,11 +47,23 @@ public final class Store implements AutoCloseable {
   private final LongAdder changes = new LongAdder();
 
   public Store(int nodeId, SchemaLog log, Clock clock, Capacity capacity, ClusterHistory history) {
+    this(nodeId, log, clock, capacity, history, new Follower(nodeId, log, clock));
+  }
+
+  /** Shares a copy of the topic with others, and closes it at the end. */
+  @Internal
+  public Store(
+      int nodeId,
+      SchemaLog log,
+      Clock clock,
+      Capacity capacity,
+      ClusterHistory history,
+      Follower follower) {
     this.log = log;
     this.clock = clock;
     this.capacity = capacity;
     this.history = history;
-    this.follower = new Follower(nodeId, log, clock);
+    this.follower = follower;
     this.writer = new IdleThreadExecutor("registry-writer@" + nodeId, 1, MAX_WAITING_CHANGES);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.config.SchemaValidation;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
@@ -28,6 +29,7 @@ import io.millrace.protocol.record.RecordBatchValidator;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.RecordTimes;
 import io.millrace.protocol.record.Records;
+import io.millrace.protocol.record.SchemaIdField;
 import io.millrace.replication.BatchId;
 import io.millrace.replication.ProduceResult;
 import io.millrace.replication.ReplicatedPartition;
@@ -37,10 +39,15 @@ import io.millrace.server.handler.DeadLetterClient;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.MisdirectedClients;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.validation.BatchCheck;
+import io.millrace.server.validation.SchemaValidator;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
@@ -74,6 +81,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private final ExpansionLimits expansion;
   private final ReadMemory reads;
   private final MisdirectedClients misdirected;
+  private final SchemaValidator validator;
+  private final HeldBatches held;
 
   ProduceHandler(
       PartitionLookup partitions,
@@ -82,7 +91,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       TransactionGuard guard,
       ExpansionLimits expansion,
       ReadMemory reads,
-      MisdirectedClients misdirected) {
+      MisdirectedClients misdirected,
+      SchemaValidator validator) {
     this.partitions = partitions;
     this.settings = settings;
     this.clock = clock;
@@ -90,6 +100,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     this.expansion = expansion;
     this.reads = reads;
     this.misdirected = misdirected;
+    this.validator = validator;
+    this.held = new HeldBatches(clock);
   }
 
   // hot
@@ -98,7 +110,6 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     Answer answer = new Answer(context, request);
     ProduceResult refusal = refusalOfAll(context, request);
     TransactionQuestion question = question(context, request);
-    long[] decompressedBytes = {0};
     int slot = 0;
     for (TopicProduceData topic : request.topicData()) {
       for (PartitionProduceData data : topic.partitionData()) {
@@ -109,7 +120,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           } else {
             // The callback reports bugs and never throws, so a partition needs no further stage.
             var unused =
-                produce(context, request, topic, data, question, decompressedBytes)
+                produce(answer, own, topic, data, question)
                     .whenComplete(
                         (result, failure) -> answer.complete(own, orFailed(result, failure)));
           }
@@ -152,12 +163,13 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
 
   /** Appends the records of one partition if the client may write to it here. */
   private CompletableFuture<ProduceResult> produce(
-      RequestContext context,
-      ProduceRequest request,
+      Answer answer,
+      int slot,
       TopicProduceData topic,
       PartitionProduceData data,
-      @Nullable TransactionQuestion question,
-      long[] decompressedBytes) {
+      @Nullable TransactionQuestion question) {
+    RequestContext context = answer.context;
+    ProduceRequest request = answer.request;
     PartitionLookup.Found found =
         partitions.find(
             context.permissions(), AclOperation.WRITE, topic.name(), topic.topicId(), data.index());
@@ -180,15 +192,92 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           ProduceResult.failed(ErrorCode.INVALID_RECORD, "partition has no records");
       return partition.reject(empty, null, request.acks(), request.timeoutMs());
     }
-    ProduceResult problem = check(context, partition, records, decompressedBytes);
-    if (problem != null) {
-      return reject(request, partition, records, problem);
+    return new Write(answer, slot, partition, records).start(question);
+  }
+
+  /** The batch for one partition that this broker leads, until the partition has it. */
+  private final class Write implements HeldBatches.Batch {
+    private final Answer answer;
+    private final int slot;
+    private final ReplicatedPartition partition;
+    private final MemoryRecords records;
+    private final @Nullable BatchCheck schemas;
+
+    Write(Answer answer, int slot, ReplicatedPartition partition, MemoryRecords records) {
+      this.answer = answer;
+      this.slot = slot;
+      this.partition = partition;
+      this.records = records;
+      TopicSettings.Settings topic = settings.of(partition.id().topic());
+      SchemaValidation rules = topic.schemaValidation();
+      this.schemas =
+          rules == null || isDeadLetter(answer.context, topic)
+              ? null
+              : validator.check(answer.context, partition.id(), rules);
     }
-    boolean transactional = hasTransactionalBatch(records);
-    if (transactional && question == null) {
-      return reject(request, partition, records, withoutId());
+
+    CompletableFuture<ProduceResult> start(@Nullable TransactionQuestion question) {
+      Peer peer = answer.context.peer();
+      CompletableFuture<ProduceResult> result = null;
+      if (!held.holdsEarlier(peer, partition.id())) {
+        result = attempt(question, schemas != null && !held.isFull());
+      } else if (held.isFull()) {
+        result = refuse(tryAgain("too many batches wait for the schema registry"));
+      }
+      if (result == null) {
+        result = held.hold(peer, partition.id(), records, this);
+      }
+      BatchCheck check = schemas;
+      return check == null
+          ? result
+          : result.thenApply(
+              outcome -> {
+                check.answered(outcome);
+                return outcome;
+              });
     }
-    return compressAndAppend(context, request, partition, records, transactional ? question : null);
+
+    /** The other partitions of the request have not waited, so this one has its own question. */
+    @Override
+    public @Nullable CompletableFuture<ProduceResult> attempt(boolean mayWait) {
+      TransactionQuestion question = question(answer.context, answer.request);
+      CompletableFuture<ProduceResult> result = attempt(question, mayWait);
+      if (question != null) {
+        question.allAppended();
+      }
+      return result;
+    }
+
+    private @Nullable CompletableFuture<ProduceResult> attempt(
+        @Nullable TransactionQuestion question, boolean mayWait) {
+      ProduceResult problem =
+          check(answer, partition, records, schemas == null ? null : schemas.newScan());
+      if (problem == null && schemas != null) {
+        if (mayWait && schemas.mustWait()) {
+          return null;
+        }
+        problem = schemas.objection();
+        answer.explain(slot, schemas.reasons());
+      }
+      if (problem != null) {
+        return refuse(problem);
+      }
+      boolean transactional = hasTransactionalBatch(records);
+      if (transactional && question == null) {
+        return refuse(withoutId());
+      }
+      return compressAndAppend(
+          answer.context, answer.request, partition, records, transactional ? question : null);
+    }
+
+    private CompletableFuture<ProduceResult> refuse(ProduceResult problem) {
+      return reject(answer.request, partition, records, problem);
+    }
+
+    @Override
+    public CompletableFuture<?> awaited() {
+      return schemas == null ? CompletableFuture.completedFuture(null) : schemas.awaited();
+    }
   }
 
   /** Appends valid records with the compression that their topic requires. */
@@ -304,11 +393,12 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   }
 
   private @Nullable ProduceResult check(
-      RequestContext context,
+      Answer answer,
       ReplicatedPartition partition,
       MemoryRecords records,
-      long[] decompressedBytes) {
-    String objection = expansion.objectionToDecompress(decompressedBytes[0]);
+      SchemaIdField.@Nullable Visitor schemaIds) {
+    RequestContext context = answer.context;
+    String objection = expansion.objectionToDecompress(answer.decompressedBytes);
     if (objection != null) {
       return tryAgain(objection);
     }
@@ -321,7 +411,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
             topic.log().compaction().enabled());
     BatchValidation validation =
         RecordBatchValidator.validateProduce(
-            records, limits, bytes -> decompressedBytes[0] += bytes);
+            records, limits, bytes -> answer.decompressedBytes += bytes, schemaIds);
     if (validation instanceof BatchValidation.Invalid invalid) {
       return ProduceResult.failed(invalid.error(), invalid.reason(), invalid.badRecords());
     }
@@ -470,6 +560,11 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     private final CompletableFuture<Reply> done = new CompletableFuture<>();
     private int badRecords;
 
+    // Only the connection's loop writes these.
+    private long decompressedBytes;
+    private int explained;
+    private @Nullable Map<Integer, List<String>> reasonsBySlot;
+
     Answer(RequestContext context, ProduceRequest request) {
       this.context = context;
       this.request = request;
@@ -479,6 +574,28 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       }
       this.results = new ProduceResult[count];
       this.missing = new AtomicInteger(count + 1);
+    }
+
+    /** Gives each bad record of a partition a reason of its own, in place of the batch's. */
+    void explain(int slot, List<String> reasons) {
+      if (reasons.isEmpty() || explained >= MAX_BAD_RECORDS) {
+        return;
+      }
+      if (reasonsBySlot == null) {
+        reasonsBySlot = new HashMap<>();
+      }
+      reasonsBySlot.put(slot, reasons);
+      explained += reasons.size();
+    }
+
+    private List<BatchIndexAndErrorMessage> recordErrors(int slot, ProduceResult result) {
+      List<String> reasons = reasonsBySlot == null ? null : reasonsBySlot.get(slot);
+      List<BatchIndexAndErrorMessage> errors = new ArrayList<>();
+      for (int index : result.badRecords()) {
+        String reason = reasons == null ? result.reason() : reasons.get(errors.size());
+        errors.add(new BatchIndexAndErrorMessage(index, reason));
+      }
+      return errors;
     }
 
     void complete(int slot, ProduceResult result) {
@@ -515,8 +632,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       for (TopicProduceData topic : request.topicData()) {
         List<PartitionProduceResponse> answers = new ArrayList<>(topic.partitionData().size());
         for (PartitionProduceData data : topic.partitionData()) {
-          ProduceResult result = orFailed(results[slot++], null);
-          answers.add(partition(topic, data.index(), result, hints));
+          answers.add(partition(topic, data.index(), slot++, hints));
         }
         topics.add(new TopicProduceResponse(topic.name(), topic.topicId(), answers));
       }
@@ -534,7 +650,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     }
 
     private PartitionProduceResponse partition(
-        TopicProduceData topic, int index, ProduceResult result, LeaderHints hints) {
+        TopicProduceData topic, int index, int slot, LeaderHints hints) {
+      ProduceResult result = orFailed(results[slot], null);
       PartitionProduceResponse.Builder answer =
           PartitionProduceResponse.builder()
               .index(index)
@@ -546,10 +663,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         answer.errorMessage(result.reason());
         badRecords += result.badRecords().size();
         if (!result.badRecords().isEmpty() && badRecords <= MAX_BAD_RECORDS) {
-          answer.recordErrors(
-              result.badRecords().stream()
-                  .map(bad -> new BatchIndexAndErrorMessage(bad, result.reason()))
-                  .toList());
+          answer.recordErrors(recordErrors(slot, result));
         }
         TopicImage image = partitions.topic(topic.name(), topic.topicId());
         LeaderHints.Hint hint = hints.hint(result.error(), image, index);

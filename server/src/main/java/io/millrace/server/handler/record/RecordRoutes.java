@@ -23,7 +23,9 @@ import io.millrace.server.handler.Route;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.validation.SchemaValidator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +107,7 @@ public final class RecordRoutes {
         sessionBudget,
         reads,
         unreported,
+        new SchemaValidator(registry.nodeId(), metadata::image, clock, Optional::empty),
         null);
   }
 
@@ -121,6 +124,7 @@ public final class RecordRoutes {
       HeapBudget sessionBudget,
       ReadMemory reads,
       MisdirectedClients misdirected,
+      SchemaValidator validator,
       @Nullable ServerMetrics metrics) {
     PartitionLookup partitions = new PartitionLookup(metadata, registry);
     FetchSessions sessions =
@@ -147,7 +151,8 @@ public final class RecordRoutes {
                 coordinators.guard(),
                 new ExpansionLimits(),
                 reads,
-                misdirected)),
+                misdirected,
+                validator)),
         Route.of(
             ApiKey.FETCH,
             FetchRequest.class,

@@ -27,11 +27,13 @@ import io.millrace.server.handler.MisdirectedClients;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.validation.SchemaValidator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -78,7 +80,8 @@ class ProduceHandlerTest {
         guard,
         new ExpansionLimits(5_000, 1_000),
         ReadMemory.unlimited(),
-        new MisdirectedClients(1, broker.partitions()::image, clock));
+        new MisdirectedClients(1, broker.partitions()::image, clock),
+        new SchemaValidator(1, broker.partitions()::image, clock, Optional::empty));
   }
 
   private CompletableFuture<Reply> produce(MemoryRecords records) {

@@ -1,0 +1,15 @@
+package io.millrace.link.config;
+
+import io.millrace.api.Internal;
+import io.millrace.config.SchemaValidation.Part;
+import io.millrace.config.SchemaValidation.Strategy;
+
+/** Whether this cluster could validate the schemas of a mirror. Asked only if a source does. */
+@Internal
+public interface ValidationSupport {
+  /** Whether every node knows the configs. */
+  boolean isSupported();
+
+  /** Whether the registry has a subject for the topic, or gets the source's through the link. */
+  boolean hasSchemas(String topic, Part part, Strategy strategy);
+}

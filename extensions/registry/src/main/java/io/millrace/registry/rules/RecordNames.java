@@ -1,0 +1,82 @@
+package io.millrace.registry.rules;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import io.millrace.api.Internal;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.registry.store.State;
+import io.millrace.registry.store.StoredSchema;
+import io.millrace.schemas.ParsedSchema;
+import io.millrace.schemas.protobuf.ProtobufSchema;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names after which serializers call the subject of a schema. For Protobuf those are all its
+ * messages, because some serializers take the record's message and others the first. Any thread.
+ */
+@Internal
+public final class RecordNames {
+  private static final int BYTES_PER_NAME = 150;
+
+  /** An import can give a deleted id to another schema. */
+  private record Key(int id, String guid) {}
+
+  private final Executor thread;
+  private final Parser parser = new Parser();
+  private final Map<Key, Set<String>> known = new ConcurrentHashMap<>();
+  private final Set<Key> waiting = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param thread parses, in the order of the questions
+   */
+  public RecordNames(Executor thread) {
+    this.thread = thread;
+  }
+
+  /** Empty if the schema has no name. Null if it is not parsed yet, which this call then starts. */
+  public @Nullable Set<String> of(State state, StoredSchema schema) {
+    Key key = new Key(schema.id(), schema.guid());
+    Set<String> names = known.get(key);
+    if (names == null && waiting.add(key)) {
+      try {
+        thread.execute(
+            () -> {
+              known.put(key, parse(state, key.id()));
+              waiting.remove(key);
+            });
+      } catch (RejectedExecutionException stopping) {
+        waiting.remove(key);
+      }
+    }
+    return names;
+  }
+
+  private Set<String> parse(State state, int id) {
+    try {
+      ParsedSchema schema = parser.stored(state, id);
+      return schema instanceof ProtobufSchema file
+          ? file.messageTypes().stream()
+              .map(type -> type.descriptor().getFullName())
+              .collect(toUnmodifiableSet())
+          : schema.name().stream().collect(toUnmodifiableSet());
+    } catch (RuntimeException unreadable) {
+      TaskFailures.reportIfBug(unreadable);
+      return Set.of(); // the schema is registered all the same, so its records must pass
+    }
+  }
+
+  /** Forgets the schemas that were deleted, and returns an estimate of the remaining heap. */
+  public long retain(State state) {
+    known
+        .keySet()
+        .removeIf(
+            key ->
+                state.findSchema(key.id()).filter(one -> one.guid().equals(key.guid())).isEmpty());
+    return known.values().stream().mapToLong(names -> BYTES_PER_NAME * (1L + names.size())).sum();
+  }
+}

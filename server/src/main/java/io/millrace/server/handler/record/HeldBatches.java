@@ -1,0 +1,105 @@
+package io.millrace.server.handler.record;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.replication.ProduceResult;
+import io.millrace.server.network.Peer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches that wait for the schema registry, and the later batches of their connection and
+ * partition. A retriable error instead would reorder the records of a producer without idempotence,
+ * and lose those with acks=0. Called on the event loops of the connections.
+ */
+final class HeldBatches {
+  static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** The memory for requests does not bound this, because it forgets a connection that closes. */
+  static final long MAX_BYTES = 32 << 20;
+
+  private static final int BYTES_PER_BATCH = 1 << 10;
+
+  /** A batch on its way to its partition. */
+  interface Batch {
+    /** Passes the batch to its partition. Returns null instead if it must and may wait. */
+    @Nullable CompletableFuture<ProduceResult> attempt(boolean mayWait);
+
+    /** The next attempt is due when this ends. */
+    CompletableFuture<?> awaited();
+  }
+
+  private record Lane(long connection, TopicPartitionId partition) {}
+
+  private final Clock clock;
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  /** Each completes when the last batch of its lane has been passed on. */
+  private final Map<Lane, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+
+  HeldBatches(Clock clock) {
+    this.clock = clock;
+  }
+
+  // hot
+  boolean holdsEarlier(Peer peer, TopicPartitionId partition) {
+    return !ends.isEmpty() && ends.containsKey(new Lane(peer.id(), partition));
+  }
+
+  boolean isFull() {
+    return heldBytes.get() >= MAX_BYTES;
+  }
+
+  /** Makes attempts on the connection's loop, and keeps a reference to the records meanwhile. */
+  CompletableFuture<ProduceResult> hold(
+      Peer peer, TopicPartitionId partition, MemoryRecords records, Batch batch) {
+    long deadline = clock.monotonicNanos() + MAX_WAIT_NANOS;
+    long bytes = records.sizeInBytes() + (long) BYTES_PER_BATCH;
+    MemoryRecords retained = records.retain();
+    heldBytes.addAndGet(bytes);
+    Lane lane = new Lane(peer.id(), partition);
+    var end = new CompletableFuture<Void>();
+    CompletableFuture<Void> earlier = ends.put(lane, end);
+    return (earlier == null ? CompletableFuture.<Void>completedFuture(null) : earlier)
+        .thenCompose(turn -> passOn(batch, peer.loop(), deadline))
+        .whenComplete(
+            (answer, failure) -> {
+              retained.release();
+              heldBytes.addAndGet(-bytes);
+              ends.remove(lane, end);
+              end.complete(null);
+            })
+        .thenCompose(answer -> answer);
+  }
+
+  /** Completes, with the future of the answer, when the partition has the batch. */
+  private CompletableFuture<CompletableFuture<ProduceResult>> passOn(
+      Batch batch, EventLoop loop, long deadline) {
+    var inTime = new CompletableFuture<Boolean>();
+    EventLoop.Timer timer =
+        loop.schedule(() -> inTime.complete(false), Math.max(0, deadline - clock.monotonicNanos()));
+    batch
+        .awaited()
+        .whenComplete(
+            (unused, failure) -> {
+              timer.cancel();
+              inTime.complete(clock.monotonicNanos() - deadline < 0);
+            })
+        .exceptionally(TaskFailures::reportIfBug);
+    return inTime.thenComposeAsync(
+        mayWait -> {
+          CompletableFuture<ProduceResult> answer = batch.attempt(mayWait);
+          return answer == null
+              ? passOn(batch, loop, deadline)
+              : CompletableFuture.completedFuture(answer);
+        },
+        loop);
+  }
+}

@@ -1,0 +1,56 @@
+package io.millrace.server.validation;
+
+import io.millrace.api.Internal;
+import io.millrace.concurrent.Clock;
+import io.millrace.config.SchemaValidation;
+import io.millrace.health.Finding;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.network.RequestContext;
+import io.millrace.server.validation.ValidationCounts.Origin;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** A broker's schema validation: creates the check of each batch, and counts. Any thread. */
+@Internal
+public final class SchemaValidator {
+  private final Supplier<Optional<SchemaIndex>> index;
+  private final SchemaIndex absent;
+  private final ValidationCounts counts;
+  private final LateVerdicts late;
+
+  /**
+   * @param index empty if the node lacks the registry's extension
+   */
+  public SchemaValidator(
+      int nodeId,
+      Supplier<MetadataImage> image,
+      Clock clock,
+      Supplier<Optional<SchemaIndex>> index) {
+    this.index = index;
+    this.absent = SchemaIndex.unavailable("broker " + nodeId + " lacks the schema registry's jar");
+    this.counts = new ValidationCounts(nodeId, image, clock);
+    this.late = new LateVerdicts(counts);
+  }
+
+  public BatchCheck check(
+      RequestContext context, TopicPartitionId partition, SchemaValidation rules) {
+    var origin =
+        new Origin(
+            partition.topicId(),
+            partition.topic(),
+            context.clientId(),
+            context.identity().address());
+    return new BatchCheck(origin, rules, index.get().orElse(absent), counts, late);
+  }
+
+  public void collect(Consumer<Metric.Sample> out) {
+    counts.collect(out);
+  }
+
+  public void report(Consumer<Finding> out) {
+    counts.report(out);
+  }
+}
