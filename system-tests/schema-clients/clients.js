@@ -7,7 +7,11 @@ import { SchemaRegistryClient } from "@confluentinc/schemaregistry/dist/schemare
 import { AvroDeserializer, AvroSerializer } from "@confluentinc/schemaregistry/dist/serde/avro.js";
 import { JsonDeserializer, JsonSerializer } from "@confluentinc/schemaregistry/dist/serde/json.js";
 import { ProtobufDeserializer, ProtobufSerializer } from "@confluentinc/schemaregistry/dist/serde/protobuf.js";
-import { SerdeType } from "@confluentinc/schemaregistry/dist/serde/serde.js";
+import {
+  HeaderSchemaIdSerializer,
+  SerdeType,
+  SubjectNameStrategyType,
+} from "@confluentinc/schemaregistry/dist/serde/serde.js";
 import { SchemaRegistry, SchemaType } from "@kafkajs/confluent-schema-registry";
 
 /**
@@ -16,6 +20,7 @@ import { SchemaRegistry, SchemaType } from "@kafkajs/confluent-schema-registry";
  * @property {"AVRO" | "PROTOBUF" | "JSON"} format
  * @property {string[]} urls
  * @property {string} topic
+ * @property {"TOPIC" | "RECORD" | "TOPIC_RECORD"} strategy with TOPIC_RECORD, the schema id goes into a header
  * @property {string} value the item to write, or the record to read in Base64
  * @property {string} schema
  * @property {string} descriptors for Protobuf: a FileDescriptorSet as JSON
@@ -25,20 +30,31 @@ import { SchemaRegistry, SchemaType } from "@kafkajs/confluent-schema-registry";
 const connect = (baseURLs) => new SchemaRegistryClient({ baseURLs, retriesWaitMs: 50 });
 
 const confluent = {
-  /** @param {Request} request */
-  async write({ format, urls, topic, value, schema, descriptors }) {
+  /**
+   * @param {Request} request
+   * @param {Record<string, Buffer>} headers
+   */
+  async write({ format, urls, topic, strategy, value, schema, descriptors }, headers) {
     const client = connect(urls);
+    const config = {
+      autoRegisterSchemas: true,
+      ...(strategy !== "TOPIC" && { subjectNameStrategyType: SubjectNameStrategyType[strategy] }),
+      ...(strategy === "TOPIC_RECORD" && { schemaIdSerializer: HeaderSchemaIdSerializer }),
+    };
     if (format === "PROTOBUF") {
       const registry = createMutableRegistry(
         createFileRegistry(fromJson(FileDescriptorSetSchema, JSON.parse(descriptors))),
       );
       const type = registry.getMessage("shop.Order");
       if (!type) throw new Error("the descriptors lack shop.Order");
-      const serializer = new ProtobufSerializer(client, SerdeType.VALUE, { autoRegisterSchemas: true, registry });
-      return serializer.serialize(topic, create(type, { item: value }));
+      const serializer = new ProtobufSerializer(client, SerdeType.VALUE, { ...config, registry });
+      return serializer.serialize(topic, create(type, { item: value }), headers);
+    }
+    const Serializer = format === "AVRO" ? AvroSerializer : JsonSerializer;
+    if (strategy !== "TOPIC") {
+      return new Serializer(client, SerdeType.VALUE, config).serialize(topic, { item: value }, headers);
     }
     await client.register(`${topic}-value`, { schemaType: format, schema }, false);
-    const Serializer = format === "AVRO" ? AvroSerializer : JsonSerializer;
     return new Serializer(client, SerdeType.VALUE, { useLatestVersion: true }).serialize(topic, { item: value });
   },
 
@@ -67,7 +83,12 @@ const library = process.argv[2] === "kafkajs" ? kafkajs : confluent;
 for await (const line of createInterface({ input: process.stdin })) {
   /** @type {Request} */
   const request = JSON.parse(line);
-  console.log(
-    request.action === "write" ? (await library.write(request)).toString("base64") : (await library.read(request)).item,
-  );
+  if (request.action === "write") {
+    /** @type {Record<string, Buffer>} */
+    const headers = {};
+    const record = await library.write(request, headers);
+    console.log(record.toString("base64"), headers.__value_schema_id?.toString("base64") ?? "");
+  } else {
+    console.log((await library.read(request)).item);
+  }
 }

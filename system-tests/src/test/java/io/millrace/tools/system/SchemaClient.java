@@ -37,19 +37,46 @@ record SchemaClient(String name, Process process, Path errors) implements AutoCl
     return name.equals("kafkajs");
   }
 
+  /**
+   * A serialized order.
+   *
+   * @param header empty if the schema id is in front of the value
+   */
+  record Written(byte[] value, byte[] header) {}
+
+  /** How the subject is named. With TOPIC_RECORD, the scripts put the schema id into a header. */
+  enum Strategy {
+    TOPIC,
+    RECORD,
+    TOPIC_RECORD
+  }
+
   /** Registers the schema, and returns the record of an order for this item. */
-  byte[] write(List<String> urls, String topic, ParsedSchema schema, String item)
+  Written write(
+      List<String> urls, String topic, ParsedSchema schema, String item, Strategy strategy)
       throws IOException {
-    return Base64.getDecoder().decode(ask("write", urls, topic, schema, item));
+    String[] parts = ask("write", urls, topic, schema, item, strategy).split(" ", -1);
+    return new Written(Base64.getDecoder().decode(parts[0]), Base64.getDecoder().decode(parts[1]));
   }
 
   /** Returns the item of a record. */
   String read(String url, String topic, ParsedSchema schema, byte[] record) throws IOException {
-    return ask("read", List.of(url), topic, schema, Base64.getEncoder().encodeToString(record));
+    return ask(
+        "read",
+        List.of(url),
+        topic,
+        schema,
+        Base64.getEncoder().encodeToString(record),
+        Strategy.TOPIC);
   }
 
   private String ask(
-      String action, List<String> urls, String topic, ParsedSchema schema, String value)
+      String action,
+      List<String> urls,
+      String topic,
+      ParsedSchema schema,
+      String value,
+      Strategy strategy)
       throws IOException {
     FileDescriptorSet.Builder files = FileDescriptorSet.newBuilder();
     if (schema instanceof ProtobufSchema protobuf) {
@@ -62,6 +89,7 @@ record SchemaClient(String name, Process process, Path errors) implements AutoCl
             "format", schema.type(),
             "urls", urls,
             "topic", topic,
+            "strategy", strategy,
             "value", value,
             "schema", schema.prettyText(),
             "descriptors", JsonFormat.printer().print(files));

@@ -8,6 +8,13 @@ import io.millrace.schemas.ParsedSchema;
 import io.millrace.schemas.SchemaType;
 import io.millrace.schemas.parse.SchemaParser;
 import io.millrace.testing.Await;
+import io.millrace.tools.system.SchemaClient.Strategy;
+import io.millrace.tools.system.SchemaClient.Written;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,40 +72,94 @@ class SchemaClientsIT {
             ProcessCluster.start(directory, 3, Map.of("schema.registry.listener", "127.0.0.1:0"));
         var producer =
             new KafkaProducer<>(
-                settings(cluster), new ByteArraySerializer(), new ByteArraySerializer())) {
+                settings(cluster), new ByteArraySerializer(), new ByteArraySerializer());
+        var checked = new CheckedTopics(cluster.bootstrap(), checkedTopics())) {
       cluster.createTopic(ORDERS.topic(), 1, 3);
       List<String> urls = new ArrayList<>();
       for (NodeProcess node : cluster.nodes()) {
         urls.add(urlOf(node));
       }
-      writeVersion(1, urls, urls.get(1), producer);
+      writeVersion(1, urls, urls.get(1), producer, checked);
       cluster.awaitInSync(SchemaTopic.NAME);
       cluster.awaitInSync(ORDERS.topic());
+      cluster.awaitInSync("__transaction_state");
+      for (String topic : checkedTopics().keySet()) {
+        cluster.awaitInSync(topic);
+      }
 
       NodeProcess leader = cluster.node(cluster.leaderOf(SchemaTopic.NAME, 0));
       String lost = urls.remove(leader.id() - 1);
       CompletableFuture<Void> killed = CompletableFuture.runAsync(leader::kill);
-      writeVersion(2, List.of(lost, urls.get(0)), urls.get(1), producer);
+      writeVersion(2, List.of(lost, urls.get(0)), urls.get(1), producer, checked);
       killed.join();
 
       checkRecords(consume(cluster), urls.get(1));
+
+      writeWithRecordNames(urls, checked);
+      checked.holdExactlyWhatWasCommitted(PATIENCE);
+    }
+  }
+
+  private Map<String, String> checkedTopics() {
+    Map<String, String> strategies = new HashMap<>();
+    strategies.put(Strategy.RECORD.name(), "RecordNameStrategy");
+    strategies.put(Strategy.TOPIC_RECORD.name(), "TopicRecordNameStrategy");
+    for (SchemaClient client : clients) {
+      for (SchemaType format : SchemaType.values()) {
+        strategies.put(client.name() + "-" + format, "TopicNameStrategy");
+      }
+    }
+    return strategies;
+  }
+
+  private void writeWithRecordNames(List<String> urls, CheckedTopics checked) throws Exception {
+    // Schemas of different formats share a name.
+    var anyChange =
+        HttpRequest.newBuilder(URI.create(urls.get(0) + "/config"))
+            .header("Content-Type", "application/json")
+            .PUT(BodyPublishers.ofString("{\"compatibility\": \"NONE\"}"))
+            .build();
+    assertThat(HttpClient.newHttpClient().send(anyChange, BodyHandlers.discarding()).statusCode())
+        .isEqualTo(200);
+    for (SchemaClient client : clients.stream().filter(one -> !one.isKafkajs()).toList()) {
+      for (SchemaType format : SchemaType.values()) {
+        for (Strategy strategy : List.of(Strategy.RECORD, Strategy.TOPIC_RECORD)) {
+          if (client.name().equals("confluent")
+              && format == SchemaType.JSON
+              && strategy == Strategy.RECORD) {
+            continue; // it derives a schema without a title, so the subject would be empty
+          }
+          String topic = strategy.name();
+          Written record = client.write(urls, topic, schema(format, client, 3), "tea", strategy);
+          assertThat(record.header().length > 0).isEqualTo(strategy == Strategy.TOPIC_RECORD);
+          checked.accepts(topic, record);
+          checked.refuses("kafkajs-" + format, record);
+        }
+      }
     }
   }
 
   private void writeVersion(
-      int version, List<String> urls, String otherNode, Producer<byte[], byte[]> producer)
+      int version,
+      List<String> urls,
+      String otherNode,
+      Producer<byte[], byte[]> producer,
+      CheckedTopics checked)
       throws Exception {
     for (SchemaClient client : clients) {
       for (SchemaType format : SchemaType.values()) {
         String topic = client.name() + "-" + format;
         String item = "grün " + orders.size();
         ParsedSchema schema = schema(format, client, version);
-        byte[] record =
+        Written written =
             client.write(
                 client.isKafkajs() ? urls.subList(urls.size() - 1, urls.size()) : urls,
                 topic,
                 schema,
-                item);
+                item,
+                Strategy.TOPIC);
+        checked.accepts(topic, written);
+        byte[] record = written.value();
         assertThat(client.read(otherNode, topic, schema, record)).isEqualTo(item);
         producer.send(new ProducerRecord<>(ORDERS.topic(), record)).get();
         orders.add(new Order(client, topic, schema, item));
