@@ -24,6 +24,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BrokerLossCommand.class,
       ConsoleCommand.class,
       SchemasCommand.class,
+      ValidationCommand.class,
       TieredCommand.class,
       LinkCommand.class,
       PartitionsCommand.class,

@@ -39,6 +39,12 @@ public record SchemaRequests(String listener, int schemas) implements Workload {
     }
   }
 
+  /** In a new registry, this schema has the id 1. */
+  void registerFirstUnder(String subject) throws Exception {
+    Wait.until("the schema registry", this::isListening);
+    call("POST", "/subjects/" + subject + "/versions", body(0, FIELDS));
+  }
+
   private boolean isListening() throws IOException {
     try {
       call("GET", "/subjects", "");
