@@ -115,6 +115,16 @@ final class ClusterLife implements RecordModel.Brokers {
     balancing = Optional.of(new Balancing(this));
   }
 
+  /**
+   * Limits the bandwidth of all disks, and lets the brokers look for slow peers. Call before {@link
+   * #live}.
+   */
+  void limitDisks() {
+    long bytesPerSecond = 200_000L << random.nextInt(4);
+    machines.forEach(machine -> machine.node.diskBytesPerSecond = bytesPerSecond);
+    SimulatedProbes.attach(cluster);
+  }
+
   /** Adds a topic whose segment has index pages. Call before {@link #live}. */
   void enableLargeSegments() {
     largeSegments = Optional.of(new LargeSegments(this));

@@ -86,6 +86,10 @@ class ClusterLifeSimulationTest {
     return Math.floorMod(seed, 11) == 0;
   }
 
+  private static boolean hasLimitedDisks(long seed) {
+    return Math.floorMod(seed, 13) < 3;
+  }
+
   private static List<String> live(long seed, RareStates states) {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
     ClusterLife life = new ClusterLife(cluster, hasApplication(seed), hasStore(seed));
@@ -95,6 +99,9 @@ class ClusterLifeSimulationTest {
     }
     if (hasLargeSegments(seed)) {
       life.enableLargeSegments();
+    }
+    if (hasLimitedDisks(seed)) {
+      life.limitDisks();
     }
     Disasters.Kind[] kinds = Disasters.Kind.values();
     cluster.tell(states, () -> life.live(kinds[Math.floorMod(seed, kinds.length)]));

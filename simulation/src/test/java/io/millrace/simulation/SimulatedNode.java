@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +103,11 @@ final class SimulatedNode {
 
   /** How long a flush takes; 0 for a random time. To use it, set it before the start. */
   long flushNanos;
+
+  /** The bandwidth of each disk; 0 for no limit. Set it before the start. */
+  long diskBytesPerSecond;
+
+  private final Map<SimulatedStorage, DiskBandwidth> bandwidths = new LinkedHashMap<>();
 
   /** Whether, like 1.1.0, this node neither sends nor reads how far tombstones were removed. */
   boolean ignoresRemovals;
@@ -324,7 +330,11 @@ final class SimulatedNode {
             flushNanos > 0
                 ? flushNanos
                 : random.nextLong(100_000, slowDisk && random.nextInt(10) == 0 ? SLOW : 2_000_000);
-    EventLoop clean = loop(life, "clean", flushTime);
+    bandwidths.clear();
+    if (diskBytesPerSecond > 0) {
+      disks.forEach(one -> bandwidths.put(one, new DiskBandwidth(one, time, diskBytesPerSecond)));
+    }
+    EventLoop clean = loop(life, "clean", () -> flushTime.getAsLong() + longestBacklogNanos());
     Holder<SimulatedMetadata> metadata = new Holder<>();
     TopicSettings settings = new TopicSettings(id, () -> metadata.get().image(), topicDefaults);
     LogConfig logConfig = settings.nodeLogConfig();
@@ -336,7 +346,7 @@ final class SimulatedNode {
                 logConfig,
                 tailBytes,
                 ProducerExpiration.DEFAULT,
-                store == null && startup == null ? 60_000L : 300L,
+                store == null && startup == null && diskBytesPerSecond == 0 ? 60_000L : 300L,
                 700L,
                 CLEANER)
             // Small, so that it fills. Every other node flushes it on the append loop.
@@ -435,9 +445,26 @@ final class SimulatedNode {
     // Separate loops let background work, journal flushes and file flushes finish in any order.
     List<EventLoop> flush =
         Stream.of("flush", "flush-journal", "flush-files", "flush-more-files")
-            .map(name -> loop(life, name, flushTime))
+            .map(name -> loop(life, name, () -> flushTime.getAsLong() + backlogNanos(storage)))
             .toList();
-    return new LogDirectory(storage, append, flush, List.of(clean));
+    if (diskBytesPerSecond == 0) {
+      return new LogDirectory(storage, append, flush, List.of(clean));
+    }
+    EventLoop readers = loop(life, "read", () -> backlogNanos(storage));
+    return new LogDirectory(storage, append, flush, List.of(clean), readers);
+  }
+
+  private long backlogNanos(SimulatedStorage storage) {
+    DiskBandwidth bandwidth = bandwidths.get(storage);
+    return bandwidth == null ? 0 : bandwidth.backlogNanos();
+  }
+
+  private long longestBacklogNanos() {
+    long longest = 0;
+    for (DiskBandwidth bandwidth : bandwidths.values()) {
+      longest = Math.max(longest, bandwidth.backlogNanos());
+    }
+    return longest;
   }
 
   /** On a busy append loop, others see what is half done between two tasks. */

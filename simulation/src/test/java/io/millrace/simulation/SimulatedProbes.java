@@ -21,6 +21,17 @@ record SimulatedProbes(SimulatedCluster cluster, int node, Map<Integer, PeerWatc
     }
   }
 
+  /** Lets every run of each broker probe its peers. Call before the first start. */
+  static void attach(SimulatedCluster cluster) {
+    Map<Integer, PeerWatch> watches = new HashMap<>();
+    cluster.attach(
+        node -> {
+          PeerWatch watch = node.watchPeers(new SimulatedProbes(cluster, node.id, watches));
+          watches.put(node.id, watch);
+          return watch::close;
+        });
+  }
+
   @Override
   public CompletableFuture<DiskDelay> probe(int broker) {
     SimulatedNetwork.Connection connection = cluster.network().connect(node, broker);

@@ -101,6 +101,7 @@ public final class SimulatedStorage implements LogStorage {
 
   private long forces;
   private long bytesRead;
+  private long bytesWritten;
   private long namesListed;
   private int openFiles;
   private long changesLeft = Long.MAX_VALUE;
@@ -321,6 +322,10 @@ public final class SimulatedStorage implements LogStorage {
 
   public long bytesRead() {
     return bytesRead;
+  }
+
+  public long bytesWritten() {
+    return bytesWritten;
   }
 
   /** How many names all listings of directories have returned. */
@@ -707,6 +712,7 @@ public final class SimulatedStorage implements LogStorage {
       byte[] bytes = new byte[from.remaining()];
       from.get(bytes);
       change(new Change(position, bytes));
+      bytesWritten += bytes.length;
       observer.written(path, position, bytes);
     }
 
