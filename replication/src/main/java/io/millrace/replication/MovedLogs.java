@@ -173,12 +173,8 @@ final class MovedLogs {
    */
   private CompletableFuture<Verdict> setAsideRest(
       Moved moved, PartitionLog log, CommonPrefix common, PartitionImage state) {
-    // A restart of the leader can hide an unclean election that the topic's config has allowed.
-    boolean mayHaveLost =
-        !ErasureGate.trustsLeadersStart(log, state)
-            || (state.replicas().size() == 1
-                && applied.get().allowsUncleanElection(log.id().topic()));
-    long from = mayHaveLost ? common.end() : common.firstUnaccounted();
+    long from =
+        ErasureGate.trustsLeadersStart(log, state) ? common.firstUnaccounted() : common.end();
     if (from >= log.logEndOffset()) {
       return CompletableFuture.completedFuture(Verdict.ERASE);
     }

@@ -127,8 +127,7 @@ class RareFaultsSimulationTest {
             incident.start(2);
           }
           incident.write(1);
-          assertThat(restartsAfterTheRebuild || incident.state().loss().lastUncleanEpoch() > 0)
-              .isTrue();
+          assertThat(incident.state().loss().lastUncleanEpoch()).isPositive();
           incident.start(1);
 
           incident.await(

@@ -233,7 +233,7 @@ record NewestLogRule(
         those(replicas, id -> empty.contains(id) || old.wiped().contains(id)),
         old.remote(),
         lost,
-        Loss.unknownBefore(epoch),
+        Loss.NONE.possibleBefore(epoch),
         old.placement());
   }
 

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
  *     have been in sync again
  * @param lastUncleanEpoch like {@code uncleanEpoch}, but kept for good, because a former replica
- *     can return at any time. A recovery of the quorum counts as such an election
+ *     can return at any time. A recovery of the quorum counts as such an election, and so does the
+ *     failure of an only replica
  */
 @Internal
 public record Loss(
@@ -27,9 +28,9 @@ public record Loss(
     return new Loss(null, false, uncleanEpoch, uncleanEpoch);
   }
 
-  /** For a partition whose elections before this epoch are forgotten, and may have been unclean. */
-  public static Loss unknownBefore(int epoch) {
-    return new Loss(null, false, 0, epoch);
+  /** Notes that records of earlier epochs may be given up without a trace in the metadata. */
+  public Loss possibleBefore(int epoch) {
+    return new Loss(missingDirectory, accepted, uncleanEpoch, epoch);
   }
 
   /** Keeps only the knowledge about unclean elections. */

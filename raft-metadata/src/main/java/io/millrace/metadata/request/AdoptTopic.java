@@ -93,7 +93,7 @@ public record AdoptTopic(
       int epoch = Math.max(firstEpoch, newest.epoch());
       var state =
           new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0)
-              .withLoss(hasNewId ? Loss.NONE : Loss.unknownBefore(firstEpoch));
+              .withLoss(hasNewId ? Loss.NONE : Loss.NONE.possibleBefore(firstEpoch));
       boolean mayLackRecords =
           ends.values().stream().anyMatch(end -> end.offset() < 0)
               || !(hasNewId || logs.containsKey(index));

@@ -3,6 +3,7 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.placement.LeaderElector;
 import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.placement.Readiness;
@@ -46,13 +47,19 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                   Partitions.serving(
                       image, topic, state, id -> id != brokerId && image.cluster().isActive(id));
               if (isOffline) {
-                return LeaderElector.withoutBroker(
-                        state,
-                        brokerId,
-                        others,
-                        unclean,
-                        Readiness.UNKNOWN.successors(image, topic, state))
-                    .withoutEligible(id -> id == brokerId);
+                PartitionImage next =
+                    LeaderElector.withoutBroker(
+                            state,
+                            brokerId,
+                            others,
+                            unclean,
+                            Readiness.UNKNOWN.successors(image, topic, state))
+                        .withoutEligible(id -> id == brokerId);
+                // An only replica may now skip its lost records. Noting that at the next election
+                // would be too late, because a restart can hide the repair.
+                return next.replicas().size() == 1
+                    ? next.withLoss(next.loss().possibleBefore(next.leaderEpoch()))
+                    : next;
               }
               // The replica may have lost records that it had acknowledged. A delayed fetch of its
               // former log must not return it to the ISR, so a new leader epoch begins. It may also
