@@ -474,14 +474,20 @@ public enum Check {
       Severity.WARNING,
       "deny rules that match no client",
       "The clients that these ACLs are meant for are not denied anything by them.",
-      "Add ACLs for each user and IP address instead, and remove these.",
+      "Replace these ACLs or remove them. ACLs for groups need sasl.oauthbearer.groups.claim.name.",
       "millrace acls list"),
   ACL_ALLOWS_NOBODY(
       Severity.NOTICE,
       "allow rules that match no client",
       "The clients that these ACLs are meant for get no access from them.",
-      "Add ACLs for each user and IP address instead, and remove these.",
+      "Replace these ACLs or remove them. ACLs for groups need sasl.oauthbearer.groups.claim.name.",
       "millrace acls list"),
+  USER_GROUPS_IGNORED(
+      Severity.WARNING,
+      "ACLs for groups that are not enforced everywhere",
+      "Where a login has no groups, its user escapes their denials and lacks their permissions.",
+      "Upgrade all nodes, and give all brokers the same sasl.oauthbearer.groups.claim.name.",
+      "millrace cluster features"),
   IGNORED_POLICY(
       Severity.NOTICE,
       "policy plugins that are ignored",

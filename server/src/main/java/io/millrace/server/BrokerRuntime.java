@@ -15,6 +15,7 @@ import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.health.PeerWatch;
 import io.millrace.server.acl.AccessControl;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.ProducerIds;
@@ -175,6 +176,9 @@ final class BrokerRuntime {
       new DiskRelief(logs, registry, timers).start();
     }
     new InternalTopicGrowth(config, metadata, timers).start();
+    if (config.sasl().readsGroups()) {
+      new GroupsFeature(metadata, timers).start();
+    }
     this.logEnds =
         new LogEndReporter(
             context,

@@ -3,12 +3,12 @@ package io.millrace.server;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.MetadataNode;
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.server.acl.AccessControl;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.config.ControllerToolsConfig;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.config.NodeConfig;
@@ -71,7 +71,7 @@ final class ControllerToolsService implements NodeService {
             context.nodeId(),
             tools.sasl(),
             () -> client.image().credentials(),
-            () -> Feature.USER_GROUPS.level(client.image()) > 0,
+            () -> GroupsFeature.isOn(client.image()),
             context.auditLog(),
             unpublished,
             context.clock());

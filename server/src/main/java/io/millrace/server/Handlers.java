@@ -167,7 +167,9 @@ final class Handlers {
     routes.addAll(MetadataStoreRoutes.of(metadata, controller));
     routes.add(DescribeMemoryHandler.route(budgets));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
-    routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
+    routes.addAll(
+        AclRoutes.of(
+            config.acls().enabled(), config.sasl().readsGroups(), metadata::image, controller));
     return routes;
   }
 }

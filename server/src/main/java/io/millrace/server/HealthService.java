@@ -10,6 +10,7 @@ import io.millrace.server.config.HttpConfig;
 import io.millrace.server.health.BacklogFindings;
 import io.millrace.server.health.DescribeHealthHandler;
 import io.millrace.server.health.DiskHistory;
+import io.millrace.server.health.GroupFindings;
 import io.millrace.server.health.HealthMonitor;
 import io.millrace.server.health.JmxPortFindings;
 import io.millrace.server.health.LogFindings;
@@ -91,6 +92,11 @@ final class HealthService implements NodeService {
 
     own.add("its clock", this::checkClock);
     own.add("the issuer of its tokens", this::checkIssuer);
+    if (context.config().acls().enabled()) {
+      own.add(
+          "the groups of its users",
+          new GroupFindings(id, context.config().sasl(), metadata.client()::image));
+    }
     own.add("its memory", new MemoryFindings(id, context.budgets()));
     own.add("its replicas", logs::replicas);
     var history = new DiskHistory(context.clock());

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.AuthorityConfig;
@@ -56,7 +56,7 @@ final class ListenerService implements NodeService {
             context.nodeId(),
             context.config().sasl(),
             () -> image.get().credentials(),
-            () -> Feature.USER_GROUPS.level(image.get()) > 0,
+            () -> GroupsFeature.isOn(image.get()),
             context.auditLog(),
             context.metrics(),
             context.clock());

@@ -394,7 +394,12 @@ public final class ClusterAdmin implements Admin {
         new PrivateCalls(cluster, timeoutNanos)
             .askAny(DescribeCallerRequest.builder().build(), DescribeCallerResponse.class)
             .thenApply(
-                answer -> new Caller(Principal.parse(answer.principal()), answer.unrestricted())));
+                answer ->
+                    new Caller(
+                        Principal.parse(answer.principal()),
+                        answer.unrestricted(),
+                        answer.groups().stream().map(Principal::group).toList(),
+                        answer.usesGroups())));
   }
 
   @Override

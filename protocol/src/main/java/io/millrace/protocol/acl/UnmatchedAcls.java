@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes ACLs that apply to no client. Brokers accept them, as Kafka's do, because links and
- * tools copy them from clusters whose plugins know groups or host names. Pure.
+ * tools copy them from clusters whose plugins know other principals or host names. Pure.
  */
 @Internal
 public final class UnmatchedAcls {
@@ -32,29 +32,42 @@ public final class UnmatchedAcls {
         : null;
   }
 
-  /** Why the ACL matches no client; null if it can match one. */
-  public static @Nullable String reason(Acl acl) {
-    Principal principal = acl.principal();
-    if (!principal.type().equals(Principal.USER_TYPE)) {
-      return "every client has a principal of the type User";
+  /**
+   * Why the ACL matches no client; null if it can match one.
+   *
+   * @param usesGroups whether the cluster reads groups from tokens
+   */
+  public static @Nullable String reason(Acl acl, boolean usesGroups) {
+    String reason = reason(acl.principal(), usesGroups);
+    return reason != null || Hosts.isValid(acl.host()) ? reason : "the host is not an IP address";
+  }
+
+  private static @Nullable String reason(Principal principal, boolean usesGroups) {
+    if (principal.isGroup()) {
+      return usesGroups
+          ? problemOfGroup(principal.name())
+          : "logins have no groups without sasl.oauthbearer.groups.claim.name";
     }
-    // Commands and the console put User: before any name, also before one that has a type.
+    if (!principal.type().equals(Principal.USER_TYPE)) {
+      return "the type of a principal must be exactly User or Group";
+    }
+    // Commands and the console put User: before a name whose type they do not know.
     String name = principal.name().toLowerCase(Locale.ROOT);
     if (name.startsWith("user:")) {
       return "the prefix must be exactly User:, and only a user with this very name would match";
     }
     if (name.startsWith("group:")) {
-      return "users have no groups, and only a user with this very name would match";
+      return "it names a user, not a group. The principal of a group is Group:NAME";
     }
-    return Hosts.isValid(acl.host()) ? null : "the host is not an IP address";
+    return null;
   }
 
   /** One line about the first of these ACLs that matches no client. */
-  public static Optional<String> warning(List<Acl> acls) {
+  public static Optional<String> warning(List<Acl> acls, boolean usesGroups) {
     return acls.stream()
-        .filter(acl -> reason(acl) != null)
+        .filter(acl -> reason(acl, usesGroups) != null)
         .findFirst()
-        .map(acl -> "'" + acl + "' has no effect, because " + reason(acl))
+        .map(acl -> "'" + acl + "' has no effect, because " + reason(acl, usesGroups))
         .map(line -> line.replaceAll("\\p{Cc}", "?"));
   }
 }

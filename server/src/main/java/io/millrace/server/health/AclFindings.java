@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 /** Reports the ACLs that match no client. The caller synchronizes. */
 final class AclFindings {
   private AclsImage judged = AclsImage.EMPTY;
+  private boolean usedGroups;
   private List<Finding> findings = List.of();
 
   @SuppressWarnings("ReferenceEquality") // Images share their ACLs until one of these changes.
-  List<Finding> of(AclsImage acls) {
-    if (acls != judged) {
+  List<Finding> of(AclsImage acls, boolean usesGroups) {
+    if (acls != judged || usesGroups != usedGroups) {
+      usedGroups = usesGroups;
       List<Acl> all = acls.find(AclFilter.ALL);
       findings =
           Stream.concat(
@@ -30,12 +32,14 @@ final class AclFindings {
     return findings;
   }
 
-  private static Stream<Finding> find(Check check, AclPermission permission, List<Acl> all) {
+  private Stream<Finding> find(Check check, AclPermission permission, List<Acl> all) {
     List<Acl> unmatched =
         all.stream()
-            .filter(acl -> acl.permission() == permission && UnmatchedAcls.reason(acl) != null)
+            .filter(
+                acl ->
+                    acl.permission() == permission && UnmatchedAcls.reason(acl, usedGroups) != null)
             .toList();
-    return UnmatchedAcls.warning(unmatched).stream()
+    return UnmatchedAcls.warning(unmatched, usedGroups).stream()
         .map(first -> check.found(Subject.CLUSTER, unmatched.size(), "The ACL " + first));
   }
 }

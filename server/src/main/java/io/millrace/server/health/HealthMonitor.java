@@ -63,7 +63,8 @@ public final class HealthMonitor {
         new ImageFindings(
             nodeId,
             config.topicConfigDefaults(),
-            TopicPolicyConfig.of(config, InternalTopics::isInternal));
+            TopicPolicyConfig.of(config, InternalTopics::isInternal),
+            config.sasl().readsGroups());
     this.quorum = new SharedLookup<>(clock, this::askController);
     this.peers =
         new SharedLookup<>(

@@ -16,6 +16,7 @@ import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.TopicPolicy;
 import io.millrace.replication.TopicSettings;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.handler.InternalTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,15 +31,18 @@ final class ImageFindings {
   private final int nodeId;
   private final Map<String, String> topicDefaults;
   private final TopicPolicy policy;
+  private final boolean readsGroups;
   private final AclFindings acls = new AclFindings();
   private long revision = Long.MIN_VALUE;
   private List<Finding> findings = List.of();
 
   ImageFindings(int nodeId, Map<String, String> topicDefaults) {
-    this(nodeId, topicDefaults, TopicPolicy.NONE);
+    this(nodeId, topicDefaults, TopicPolicy.NONE, false);
   }
 
-  ImageFindings(int nodeId, Map<String, String> topicDefaults, TopicPolicy policy) {
+  ImageFindings(
+      int nodeId, Map<String, String> topicDefaults, TopicPolicy policy, boolean readsGroups) {
+    this.readsGroups = readsGroups;
     this.policy = policy;
     this.nodeId = nodeId;
     this.topicDefaults = topicDefaults;
@@ -58,7 +62,7 @@ final class ImageFindings {
     List<Finding> found = new ArrayList<>(NodeRules.judgeBrokers(brokers));
 
     found.addAll(localOnly(brokers));
-    found.addAll(acls.of(image.acls()));
+    found.addAll(acls.of(image.acls(), readsGroups || GroupsFeature.isOn(image)));
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
     for (TopicImage topic : image.topics().byName()) {

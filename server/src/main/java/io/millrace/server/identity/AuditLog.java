@@ -40,7 +40,11 @@ public final class AuditLog {
    * @param mechanism a SASL mechanism, or {@code TLS} for a client certificate
    */
   public void loggedIn(Identity who, String mechanism) {
-    logins.write(who.address(), line("login", who).with("mechanism", mechanism));
+    logins.write(
+        who.address(),
+        line("login", who)
+            .with("mechanism", mechanism)
+            .with("groups", who.groups().names().isEmpty() ? null : who.groups().names().size()));
   }
 
   /**

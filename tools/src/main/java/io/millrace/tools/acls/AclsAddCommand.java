@@ -33,6 +33,7 @@ import picocli.CommandLine.Mixin;
       "  millrace acls add --user billing --topic orders --group billing --consumer",
       "  millrace acls add --user worker --topic jobs --group jobs --consumer      for the queue jobs",
       "  millrace acls add --user team --topic team- --group team- --prefixed --operation All",
+      "  millrace acls add --user-group analysts --topic orders --operation Read",
       "  millrace acls add --user monitor --cluster --operation Describe --host 10.0.0.0/8",
       "  millrace acls add --user '*' --topic orders --operation Delete --deny"
     })
@@ -59,12 +60,16 @@ final class AclsAddCommand implements Callable<Integer> {
           "Deny the operation itself: --operation Write, or --operation Read.");
     }
     List<Acl> acls = acls();
+    boolean usesGroups;
     try (Admin admin = cluster.admin()) {
       cluster.await(admin.createAcls(acls));
+      usesGroups =
+          subjects.principals().stream().anyMatch(Principal::isGroup)
+              && GroupSupport.isOn(cluster, admin);
     }
     console.say("Added:");
     AclText.print(console, acls);
-    UnmatchedAcls.warning(acls)
+    UnmatchedAcls.warning(acls, usesGroups)
         .ifPresent(warning -> console.err().println("millrace: warning: " + warning));
     if (operations.isConsumer()
         && acls.stream().noneMatch(acl -> acl.pattern().type() == ResourceType.GROUP)) {
@@ -76,7 +81,7 @@ final class AclsAddCommand implements Callable<Integer> {
   private List<Acl> acls() {
     List<Acl> acls = new ArrayList<>();
     for (Resource resource : subjects.resources()) {
-      for (Principal user : subjects.users()) {
+      for (Principal user : subjects.principals()) {
         for (String host : hosts()) {
           for (AclOperation operation : operations.required(resource)) {
             acls.add(

@@ -13,6 +13,7 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.server.acl.Authorizer;
 import io.millrace.server.config.AclConfig;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -41,7 +42,9 @@ import picocli.CommandLine.Option;
       "  millrace acls explain --user shop --topic orders --operation Write",
       "  millrace acls explain --user billing --topic orders --group billing --consumer",
       "  millrace acls explain --user shop --topic orders --host 10.0.0.7     every operation",
+      "  millrace acls explain --user ann --user-group analysts --user-group guests --topic orders",
       "",
+      "The cluster does not store who is in a group, so name all groups of the user's token.",
       "The exit code is 1 if an operation that you named is denied."
     })
 final class AclsExplainCommand implements Callable<Integer> {
@@ -57,31 +60,72 @@ final class AclsExplainCommand implements Callable<Integer> {
   private @Nullable InetAddress host;
 
   private record Answer(
-      Principal user, Resource resource, AclOperation operation, Authorizer.Decision decision) {}
+      Principal user,
+      Resource resource,
+      AclOperation operation,
+      Authorizer.Decision decision,
+      @Nullable Principal group) {}
 
   @Override
   public Integer call() {
     subjects.requireUserAndResource();
     List<Answer> answers = new ArrayList<>();
+    boolean hasRulesForGroups = false;
     try (Admin admin = cluster.admin()) {
       Authorizer authorizer = authorizer(admin);
+      UserGroups groups = groups(admin);
       for (Resource resource : subjects.resources()) {
         List<Acl> acls = cluster.await(admin.describeAcls(AclFilter.applyingTo(resource)));
         AclsImage image = AclsImage.of(acls);
-        for (Principal user : subjects.users()) {
-          Identity who = Identity.anonymous(address(user, acls)).as(user);
+        hasRulesForGroups |= acls.stream().anyMatch(acl -> acl.principal().isGroup());
+        for (Principal user : users()) {
+          Identity who = Identity.anonymous(address(user, groups, acls)).as(user).inGroups(groups);
           for (AclOperation operation : operationsOn(resource)) {
+            Authorizer.Decision decision = authorizer.decide(image, who, operation, resource);
             answers.add(
                 new Answer(
-                    user, resource, operation, authorizer.decide(image, who, operation, resource)));
+                    user, resource, operation, decision, decidingGroup(authorizer, who, decision)));
           }
         }
       }
     }
     print(answers);
+    if (hasRulesForGroups && subjects.principals().stream().noneMatch(Principal::isGroup)) {
+      console.hint(
+          "There are ACLs for groups. If the user is in any, name them with --user-group.");
+    }
     return operations.isEmpty() || answers.stream().allMatch(one -> one.decision.allowed())
         ? ExitCode.OK
         : ExitCode.FAILED;
+  }
+
+  /** Groups alone stand for a member who has no ACLs of their own. */
+  private List<Principal> users() {
+    List<Principal> users = subjects.principals().stream().filter(one -> !one.isGroup()).toList();
+    return users.isEmpty() ? List.of(Principal.EVERYONE) : users;
+  }
+
+  private UserGroups groups(Admin admin) {
+    List<String> names =
+        subjects.principals().stream().filter(Principal::isGroup).map(Principal::name).toList();
+    if (!names.isEmpty() && !GroupSupport.isOn(cluster, admin)) {
+      console.warn(
+          "this cluster does not use groups yet. The answers hold once all brokers have sasl.oauthbearer.groups.claim.name");
+    }
+    try {
+      return UserGroups.of(names);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("no login can have these groups: " + e.getMessage());
+    }
+  }
+
+  private static @Nullable Principal decidingGroup(
+      Authorizer authorizer, Identity who, Authorizer.Decision decision) {
+    Acl acl = decision.acl();
+    if (acl != null) {
+      return acl.principal().isGroup() ? acl.principal() : null;
+    }
+    return authorizer.superUsers().contains(who.principal()) ? null : authorizer.superGroupOf(who);
   }
 
   /** The same rules as in the brokers, with the settings of one of them. */
@@ -103,13 +147,15 @@ final class AclsExplainCommand implements Callable<Integer> {
         : operations.required(resource);
   }
 
-  private InetAddress address(Principal user, List<Acl> acls) {
+  private InetAddress address(Principal user, UserGroups groups, List<Acl> acls) {
     if (host != null) {
       return host;
     }
     for (Acl acl : acls) {
       if (!acl.host().equals(Hosts.EVERY_HOST)
-          && (acl.principal().equals(user) || acl.principal().equals(Principal.EVERYONE))) {
+          && (acl.principal().equals(user)
+              || groups.principals().contains(acl.principal())
+              || acl.principal().equals(Principal.EVERYONE))) {
         throw new CommandFailure(
             ExitCode.USAGE,
             "a rule depends on the client's address: " + acl,
@@ -131,7 +177,7 @@ final class AclsExplainCommand implements Callable<Integer> {
           answer.operation.title(),
           answer.resource,
           answer.decision.allowed() ? "allowed" : "denied",
-          reason(answer.decision));
+          reason(answer));
     }
     console.print(table);
   }
@@ -144,14 +190,17 @@ final class AclsExplainCommand implements Callable<Integer> {
     line.put("resourceType", answer.resource.type().title());
     line.put("name", answer.resource.name());
     line.put("allowed", answer.decision.allowed());
-    line.put("reason", reason(answer.decision));
+    line.put("reason", reason(answer));
+    line.put("userGroup", answer.group == null ? null : answer.group.name());
     line.put("acl", acl == null ? null : AclText.json(acl));
     return line;
   }
 
-  private static String reason(Authorizer.Decision decision) {
+  private static String reason(Answer answer) {
+    Authorizer.Decision decision = answer.decision;
     return switch (decision.reason()) {
-      case SUPER_USER -> "a super user";
+      case SUPER_USER ->
+          "a super user" + (answer.group == null ? "" : " as a member of " + answer.group);
       case ALLOWED_BY_ACL, DENIED_BY_ACL -> String.valueOf(decision.acl());
       case OPEN_WITHOUT_ACLS -> "no ACL applies, and allow.everyone.if.no.acl.found=true";
       case NO_ACL_ALLOWS -> "no ACL allows it";

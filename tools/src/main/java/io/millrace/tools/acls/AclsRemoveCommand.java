@@ -43,7 +43,7 @@ final class AclsRemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (subjects.users().isEmpty() && subjects.resources().isEmpty()) {
+    if (subjects.principals().isEmpty() && subjects.resources().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "no user and no resource is given",
@@ -83,13 +83,17 @@ final class AclsRemoveCommand implements Callable<Integer> {
 
   /** A misspelt name among several would leave a permission in place without a word. */
   private void warnOfUnmatched(List<Acl> chosen, List<Acl> all) {
-    Set<Object> unmatched = new LinkedHashSet<>(subjects.users());
+    Set<Object> unmatched = new LinkedHashSet<>(subjects.principals());
     subjects.resources().forEach(resource -> unmatched.add(rule.pattern(resource)));
     unmatched.addAll(rule.hosts());
     for (Acl acl : chosen) {
       unmatched.remove(acl.principal());
-      // The options read a principal of another type, such as Group:ops, as the name of a user.
+      // The options read a principal of another type, such as Role:ops, as the name of a user.
       unmatched.remove(Principal.parse(Principal.USER_TYPE + ":" + acl.principal()));
+      unmatched.removeIf(
+          one ->
+              one instanceof Principal named
+                  && Principal.user(named.toString()).equals(acl.principal()));
       unmatched.remove(acl.pattern());
       unmatched.remove(acl.host());
     }

@@ -10,15 +10,25 @@ import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.NameKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The users and resources that a command is about. */
 final class SubjectOptions {
+  private static final String GROUP = Principal.GROUP_TYPE + ":";
+
   @Option(
       names = {"--user", "--principal"},
       paramLabel = "NAME",
       description = "A user, with or without the User: prefix. '*' is everyone. Repeatable.")
   private List<String> users = new ArrayList<>();
+
+  @Option(
+      names = "--user-group",
+      paramLabel = "NAME",
+      description =
+          "A group of users, as tokens name it. The same as --principal Group:NAME. Repeatable.")
+  private List<String> userGroups = new ArrayList<>();
 
   @Option(
       names = "--topic",
@@ -53,8 +63,13 @@ final class SubjectOptions {
       description = "The delegation tokens of a user. Repeatable.")
   private List<String> owners = new ArrayList<>();
 
-  List<Principal> users() {
-    return users.stream().map(SubjectOptions::user).toList();
+  /** The users, and the groups of users. */
+  List<Principal> principals() {
+    return Stream.concat(
+            users.stream().map(name -> name.startsWith(GROUP) ? Principal.parse(name) : user(name)),
+            userGroups.stream()
+                .map(name -> Principal.parse(name.startsWith(GROUP) ? name : GROUP + name)))
+        .toList();
   }
 
   List<Resource> resources() {
@@ -79,15 +94,18 @@ final class SubjectOptions {
   String guess(List<Acl> acls) {
     return NameKind.didYouMean(
             acls.stream().map(acl -> acl.principal().name()).toList(),
-            users().stream().map(Principal::name).toArray(String[]::new))
+            principals().stream().map(Principal::name).toArray(String[]::new))
         + NameKind.didYouMean(
             acls.stream().map(acl -> acl.pattern().name()).toList(),
             resources().stream().map(Resource::name).toArray(String[]::new));
   }
 
   void requireUserAndResource() {
-    if (users.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "no user is given", "Name one with --user.");
+    if (principals().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "no user is given",
+          "Name one with --user, or a group of users with --user-group.");
     }
     if (resources().isEmpty()) {
       throw new CommandFailure(
@@ -99,7 +117,11 @@ final class SubjectOptions {
 
   /** Whether the options choose a stored principal, which may have another type than User. */
   boolean selects(Principal principal) {
-    return users.isEmpty() || users().contains(principal) || users.contains(principal.toString());
+    return principals().isEmpty()
+        || principals().contains(principal)
+        || users.contains(principal.toString())
+        // Earlier releases stored --principal Group:ops as the user with this name.
+        || users.stream().map(SubjectOptions::user).anyMatch(principal::equals);
   }
 
   private static Principal user(String name) {

@@ -267,9 +267,9 @@ final class AccessPlanner {
   }
 
   /** These are not errors, because brokers accept such ACLs and an export may have them. */
-  private static List<String> warnings(Acl acl) {
+  private List<String> warnings(Acl acl) {
     ResourcePattern pattern = acl.pattern();
-    String unmatched = UnmatchedAcls.reason(acl);
+    String unmatched = UnmatchedAcls.reason(acl, logins.caller().usesGroups());
     if (unmatched != null) {
       return List.of("warning: it has no effect, because " + unmatched);
     }

@@ -26,7 +26,7 @@ final class AclEntries {
       Stream.of(ResourceType.values()).map(AclEntries::field).toList();
   private static final List<String> FIELDS =
       Stream.concat(
-              Stream.of("user", "principal", "allow", "deny", "prefixed", "host"),
+              Stream.of("user", "userGroup", "principal", "allow", "deny", "prefixed", "host"),
               RESOURCES.stream())
           .toList();
 
@@ -50,8 +50,11 @@ final class AclEntries {
   }
 
   private static Principal principal(YamlValue entry) {
-    if (entry.has("user") == entry.has("principal")) {
-      throw entry.error("an ACL needs either user or principal");
+    if (Stream.of("user", "userGroup", "principal").filter(entry::has).count() != 1) {
+      throw entry.error("an ACL needs exactly one of user, userGroup, principal");
+    }
+    if (entry.has("userGroup")) {
+      return Principal.parse("Group:" + entry.get("userGroup").text().replaceFirst("^Group:", ""));
     }
     return Principal.parse(
         entry.has("user")

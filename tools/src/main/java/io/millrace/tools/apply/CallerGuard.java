@@ -11,9 +11,12 @@ import io.millrace.protocol.acl.ResourceType;
 import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.protocol.sasl.JaasText;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a run from pruning the user and the permissions with which it could be corrected. */
@@ -24,14 +27,20 @@ final class CallerGuard {
 
   private final boolean needsAcls;
 
-  private CallerGuard(@Nullable Principal self, boolean needsAcls) {
+  private final List<Principal> groups;
+  private final boolean usesGroups;
+
+  private CallerGuard(
+      @Nullable Principal self, boolean needsAcls, List<Principal> groups, boolean usesGroups) {
+    this.groups = groups;
+    this.usesGroups = usesGroups;
     this.self = self;
     this.needsAcls = needsAcls;
   }
 
-  /** For a node, which has no user and needs no ACLs. */
+  /** For a node, which has no user and needs no ACLs. It warns of unmatched ACLs by itself. */
   static CallerGuard none() {
-    return new CallerGuard(null, false);
+    return new CallerGuard(null, false, List.of(), true);
   }
 
   /** Asks a broker. Only for Kafka and earlier releases do the client's settings have to tell. */
@@ -42,9 +51,11 @@ final class CallerGuard {
       return ofSettings(settings);
     }
     // Without a login, removing one's own ACLs is how a cluster is handed over to its users.
-    return caller.get().principal().equals(Principal.ANONYMOUS)
-        ? none()
-        : new CallerGuard(caller.get().principal(), !caller.get().unrestricted());
+    Caller known = caller.get();
+    return known.principal().equals(Principal.ANONYMOUS)
+        ? new CallerGuard(null, false, List.of(), known.usesGroups())
+        : new CallerGuard(
+            known.principal(), !known.unrestricted(), known.groups(), known.usesGroups());
   }
 
   static CallerGuard ofSettings(Properties settings) {
@@ -53,12 +64,17 @@ final class CallerGuard {
     String user =
         settings.getProperty(ClientLogin.USERNAME, options.getOrDefault("username", "")).trim();
     if (!user.isEmpty() && !Boolean.parseBoolean(options.get("tokenauth"))) {
-      return new CallerGuard(Principal.user(user), false);
+      return new CallerGuard(Principal.user(user), false, List.of(), false);
     }
     boolean logsIn =
         settings.stringPropertyNames().stream()
             .anyMatch(key -> key.startsWith("sasl.") || key.startsWith("ssl.keystore."));
-    return new CallerGuard(null, logsIn);
+    return new CallerGuard(null, logsIn, List.of(), false);
+  }
+
+  /** Whether ACLs for groups can match in this cluster. */
+  boolean usesGroups() {
+    return usesGroups;
   }
 
   boolean isUser(String name) {
@@ -75,24 +91,36 @@ final class CallerGuard {
   }
 
   /**
-   * Sparing a rule for everyone would leave the cluster open, so the file must replace that rule.
+   * Sparing a rule for everyone or for a group would leave the cluster open to others, so the file
+   * must replace that rule.
    *
    * @throws IllegalArgumentException if the caller could no longer change ACLs
    */
   void requireAccessAfter(Collection<Acl> before, Collection<Acl> after) {
     if (self != null && needsAcls && mayChangeAcls(before) && !mayChangeAcls(after)) {
       throw new IllegalArgumentException(
-          ("pruning would lock out %s, who applies this file and has Alter on the cluster only as User:*."
+          ("pruning would lock out %s, who applies this file and has Alter on the cluster only as %s."
                   + " Add {principal: \"%s\", cluster: true, allow: [All]}, or apply the file as a super user")
-              .formatted(self, self));
+              .formatted(
+                  self,
+                  grantsOfChanges(before)
+                      .map(Principal::toString)
+                      .distinct()
+                      .collect(Collectors.joining(" and ")),
+                  self));
     }
   }
 
   private boolean mayChangeAcls(Collection<Acl> acls) {
+    return grantsOfChanges(acls).findAny().isPresent();
+  }
+
+  /** The principals as which the caller may change ACLs. */
+  private Stream<Principal> grantsOfChanges(Collection<Acl> acls) {
     return acls.stream()
         .filter(CallerGuard::allowsChanges)
-        .anyMatch(
-            acl -> acl.principal().equals(self) || acl.principal().equals(Principal.EVERYONE));
+        .map(Acl::principal)
+        .filter(one -> one.equals(self) || one.equals(Principal.EVERYONE) || groups.contains(one));
   }
 
   private static boolean allowsChanges(Acl acl) {

@@ -74,6 +74,12 @@ class SecuredPagesIT {
         .click("Add")
         .see("User:ann Allow read on topics starting with “ord”")
         .checkLayout("permissions")
+        .click("Add permission")
+        .fill("type", "A group of users")
+        .fill("user", "analysts")
+        .fill("name", "reports")
+        .click("Add")
+        .see("Group:analysts Allow read on topic “reports”")
         .click("Topics")
         .see("salaries")
         .click("Log out admin");

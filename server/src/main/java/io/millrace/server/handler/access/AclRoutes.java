@@ -1,5 +1,6 @@
 package io.millrace.server.handler.access;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord;
@@ -20,6 +21,7 @@ import io.millrace.protocol.message.DeleteAclsResponse;
 import io.millrace.protocol.message.DeleteAclsResponse.DeleteAclsFilterResult;
 import io.millrace.protocol.message.DescribeAclsRequest;
 import io.millrace.protocol.message.DescribeAclsResponse;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestParts;
 import io.millrace.server.handler.Route;
@@ -34,6 +36,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,10 +55,16 @@ public final class AclRoutes {
           "ACLs are off on this broker, so every client has full access. To turn them on, run `millrace secure` or set authorizer.class.name=standard.");
 
   private final boolean enabled;
+  private final boolean readsGroups;
   private final Supplier<MetadataImage> image;
   private final ControllerCalls controller;
 
-  private AclRoutes(boolean enabled, Supplier<MetadataImage> image, ControllerCalls controller) {
+  private AclRoutes(
+      boolean enabled,
+      boolean readsGroups,
+      Supplier<MetadataImage> image,
+      ControllerCalls controller) {
+    this.readsGroups = readsGroups;
     this.enabled = enabled;
     this.image = image;
     this.controller = controller;
@@ -66,7 +75,17 @@ public final class AclRoutes {
    */
   public static List<Route<?>> of(
       boolean enabled, Supplier<MetadataImage> image, ControllerCalls controller) {
-    AclRoutes routes = new AclRoutes(enabled, image, controller);
+    return of(enabled, false, image, controller);
+  }
+
+  /** The same routes for a broker that may read groups from tokens. */
+  @Internal
+  public static List<Route<?>> of(
+      boolean enabled,
+      boolean readsGroups,
+      Supplier<MetadataImage> image,
+      ControllerCalls controller) {
+    AclRoutes routes = new AclRoutes(enabled, readsGroups, image, controller);
     return List.of(
         Route.of(
             ApiKey.DESCRIBE_ACLS,
@@ -95,7 +114,32 @@ public final class AclRoutes {
     List<Acl> valid = new ArrayList<>();
     List<Result> checked =
         readAll(request.creations(), wire -> valid.add(AclMessages.acl(wire).validate()));
-    UnmatchedAcls.warning(valid).ifPresent(warning -> LOG.warn("The ACL {}", warning));
+    boolean isFeatureOn = GroupsFeature.isOn(image.get());
+    UnmatchedAcls.warning(valid, readsGroups || isFeatureOn)
+        .ifPresent(warning -> LOG.warn("The ACL {}", warning));
+    if (isFeatureOn || !readsGroups || valid.stream().noneMatch(acl -> acl.principal().isGroup())) {
+      return store(context, valid, checked);
+    }
+    // An older broker would ignore these ACLs, so a denial would only seem to be in force.
+    return controller
+        .send(context, GroupsFeature.RAISE, TIMEOUT_MS, AclRoutes::ofFeature, Function.identity())
+        .thenCompose(
+            raised ->
+                raised.isOk()
+                    ? store(context, valid, checked)
+                    : Call.answer(failedToCreate(request, raised)));
+  }
+
+  private static Result ofFeature(Result raised) {
+    return raised.isOk()
+        ? raised
+        : invalid(
+            "every node must support groups of users first, so finish the upgrade: "
+                + raised.message());
+  }
+
+  private CompletableFuture<Reply> store(
+      RequestContext context, List<Acl> valid, List<Result> checked) {
     Queue<Result> written = new ArrayDeque<>();
     BiConsumer<List<Acl>, Result> note =
         (part, result) -> written.addAll(Collections.nCopies(part.size(), result));

@@ -55,7 +55,10 @@ public final class ClusterRoutes {
             DescribeClusterRequest.class,
             new DescribeClusterHandler(nodeId, metadata)));
     routes.add(
-        Route.of(ApiKey.DESCRIBE_CALLER, DescribeCallerRequest.class, new DescribeCallerHandler()));
+        Route.of(
+            ApiKey.DESCRIBE_CALLER,
+            DescribeCallerRequest.class,
+            new DescribeCallerHandler(metadata::image)));
     routes.add(
         Route.of(
             ApiKey.DESCRIBE_LOG_DIRS,

@@ -1,17 +1,25 @@
 package io.millrace.server.handler.cluster;
 
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.message.DescribeCallerRequest;
 import io.millrace.protocol.message.DescribeCallerResponse;
+import io.millrace.server.acl.GroupsFeature;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Tells a client its own principal, which only the broker can derive from a certificate or token.
  */
 final class DescribeCallerHandler implements RequestHandler<DescribeCallerRequest> {
+  private final Supplier<MetadataImage> image;
+
+  DescribeCallerHandler(Supplier<MetadataImage> image) {
+    this.image = image;
+  }
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, DescribeCallerRequest request) {
@@ -20,6 +28,8 @@ final class DescribeCallerHandler implements RequestHandler<DescribeCallerReques
             DescribeCallerResponse.builder()
                 .principal(context.identity().principal().toString())
                 .unrestricted(context.permissions().equals(Permissions.all()))
+                .groups(context.identity().groups().names())
+                .usesGroups(GroupsFeature.isOn(image.get()))
                 .build()));
   }
 }

@@ -76,14 +76,20 @@ function add(view) {
   openForm(view, {
     title: "Add a permission",
     action: "Add",
-    body: ({ resourceType = "topic" }) => [
-      input("User", "user", { required: true, hint: "* stands for all users." }),
+    body: ({ resourceType = "topic", type = "User" }) => [
+      row(
+        select("For", "type", { User: "A user", Group: "A group of users" }),
+        input(type === "Group" ? "User group" : "User", "user", {
+          required: true,
+          hint: type === "Group" ? "As the identity provider names it in tokens." : "* stands for all users.",
+        }),
+      ),
       row(
         select("Rule", "permission", labelled(["allow", "deny"])),
         select("On", "resourceType", labelled(Object.keys(OPERATIONS))),
         // A list for each type, so that a choice never turns into another operation when the type changes.
-        Object.entries(OPERATIONS).map(([type, names]) =>
-          type === resourceType ? select("Operation", "operation", labelled(names)) : null,
+        Object.entries(OPERATIONS).map(([kind, names]) =>
+          kind === resourceType ? select("Operation", "operation", labelled(names)) : null,
         ),
       ),
       resourceType === "cluster"
@@ -94,8 +100,8 @@ function add(view) {
           ),
       input("From address", "host", { placeholder: "Anywhere" }),
     ],
-    async submit({ user, host, ...rest }) {
-      const principal = user.startsWith("User:") ? user : `User:${user}`;
+    async submit({ type, user, host, ...rest }) {
+      const principal = /^(User|Group):/.test(user) ? user : `${type}:${user}`;
       await send("POST", "/acls", { name: "kafka-cluster", ...rest, principal, host: host || "*" });
       return "Added the permission.";
     },
