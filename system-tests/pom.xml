@@ -256,6 +256,12 @@
                   <artifactId>commons-validator</artifactId>
                   <version>1.10.1</version>
                 </artifactItem>
+                <!-- For KafkaAuthorizerIT. -->
+                <artifactItem>
+                  <groupId>org.pcollections</groupId>
+                  <artifactId>pcollections</artifactId>
+                  <version>4.0.2</version>
+                </artifactItem>
                 <!-- For StreamsGroupIT. -->
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
