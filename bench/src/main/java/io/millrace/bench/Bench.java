@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       MetadataCommand.class,
       BrokerLossCommand.class,
       ConsoleCommand.class,
+      GroupsCommand.class,
       SchemasCommand.class,
       ValidationCommand.class,
       TieredCommand.class,

@@ -20,6 +20,11 @@ public interface Distribution {
     return Map.of();
   }
 
+  /** The settings of the producers and readers of a flow, if they must log in. */
+  default Map<String, String> clientSettings() {
+    return Map.of();
+  }
+
   /** Prepares the directory of a new node. */
   default void format(Path config) throws IOException, InterruptedException {}
 

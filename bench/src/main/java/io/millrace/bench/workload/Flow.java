@@ -88,7 +88,8 @@ public record Flow(int partitions, int recordBytes, Map<String, String> producer
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
     String topic = createOnce(cluster);
     var payload = new Payload(recordBytes);
-    Map<String, String> connection = has(Trait.TLS) ? cluster.tlsClientSettings() : Map.of();
+    Map<String, String> connection =
+        has(Trait.TLS) ? cluster.tlsClientSettings() : cluster.distribution().clientSettings();
     Map<String, String> settings = new HashMap<>(producer);
     settings.putAll(connection);
     List<Sender> senders = new ArrayList<>();
