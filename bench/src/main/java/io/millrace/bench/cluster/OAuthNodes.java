@@ -115,7 +115,7 @@ public final class OAuthNodes implements Distribution {
             .formatted(
                 encode(Arrays.copyOfRange(encoded, encoded.length - KEY_BYTES, encoded.length)));
     try {
-      Path file = Path.of(settings.getProperty("log.dirs")).resolveSibling("keys.json");
+      Path file = Path.of(settings.getProperty("log.dirs", "")).resolveSibling("keys.json");
       settings.setProperty(
           "sasl.oauthbearer.jwks.endpoint.url", Files.writeString(file, keySet).toUri().toString());
       addresses.put(id, Host.of(id).withPort(Ports.next()));
