@@ -355,13 +355,13 @@ public enum Check {
   SCHEMAS_UNCHECKED(
       Severity.PROBLEM,
       "topics whose schema validation lacks the registry",
-      "Producers cannot write records with new schema ids to {topic}, unless it only reports.",
+      "Producers cannot write records with new schema ids, unless their topic only reports.",
       "Look at the other findings first. Validation needs the schemas in the built-in registry; to write without them, set schema.validation.mode=report.",
       ""),
   INVALID_RECORDS(
       Severity.WARNING,
       "topics that get records without a registered schema",
-      "Topic {topic} refuses such a record with its whole batch, unless it only reports.",
+      "Such a record is refused with its whole batch, unless its topic only reports.",
       "Register the schema under the topic's subject, or correct the producer. The finding ends five minutes after the last such record.",
       "millrace schemas list"),
   CONNECTOR(

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.Admin;
 import io.millrace.client.LinkProgress;
 import io.millrace.client.NewLink;
+import io.millrace.client.NewTopic;
 import io.millrace.client.PromoteOptions.Conflicts;
 import io.millrace.console.http.Json;
 import io.millrace.link.LinkExtension;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.registry.RegistryExtension;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.config.RegistryConfig;
@@ -19,8 +21,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +54,33 @@ class LinkedRegistryIT {
 
       assertThat(post(standby, "/versions", "long").path("id").asInt()).isGreaterThan(100_000);
       assertThat(post(standby, "", "int").path("id").asInt()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  @Timeout(300)
+  void validation_isCopiedOnceTheSchemasComeWithIt(@TempDir Path directory) {
+    String key = "confluent.value.schema.validation";
+    var orders = ConfigResource.topic("orders");
+    try (var source = start(directory.resolve("source"));
+        var standby = start(directory.resolve("standby"));
+        Admin there = Admin.builder().bootstrapServers(source.address(1)).build();
+        Admin here = Admin.builder().bootstrapServers(standby.address(1)).build()) {
+      there.createTopic(NewTopic.of("orders", 1, 1).withConfigs(Map.of(key, "true"))).join();
+      here.createLink(NewLink.of("east", source.address(1)), false).join();
+      BooleanSupplier isBlocked =
+          () -> here.describeLink("east").join().toString().contains("schemas import");
+
+      Await.awaitTrue("a blocker", Duration.ofMinutes(1), isBlocked::getAsBoolean);
+      assertThat(standby.node(1).image().configs().get(orders, key)).isNull();
+
+      assertThat(post(source, "/versions", "int").has("id")).isTrue();
+      Await.awaitTrue(
+          "the mirror validates",
+          Duration.ofMinutes(1),
+          () ->
+              "true".equals(standby.node(1).image().configs().get(orders, key))
+                  && !isBlocked.getAsBoolean());
     }
   }
 
