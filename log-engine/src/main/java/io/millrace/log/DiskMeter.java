@@ -25,7 +25,7 @@ public final class DiskMeter {
     PRODUCERS,
     /** Appends of followers that catch up, and of urgent moves. */
     CATCH_UP,
-    /** Loads of old records, for consumers and for followers. */
+    /** Loads of records that have left the page cache, for consumers and for followers. */
     READERS,
     /** Other moves, compaction and the scrubber. */
     BACKGROUND
@@ -36,7 +36,7 @@ public final class DiskMeter {
   /** This is longer than any pause of paced work. */
   private static final long ACTIVE_NANOS = 2 * SECOND_NANOS;
 
-  private static final long SLOW_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long SLOW_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** A producer whose records make smaller passes than this keeps up, even with slow flushes. */
   private static final int LARGE_PASS_BYTES = 64 << 10;

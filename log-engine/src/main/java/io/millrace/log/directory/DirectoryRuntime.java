@@ -6,6 +6,7 @@ import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
 import io.millrace.log.DiskMeter;
+import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
@@ -22,6 +23,7 @@ import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.DiskWork;
+import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
 import io.millrace.log.tail.TailCache;
@@ -71,6 +73,12 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
    * The search for removed segments costs the append loop up to three system calls for each log.
    */
   private static final int LOGS_PER_SEARCH = 200;
+
+  /** A commit queues behind this much of each load. At 125 MB/s, that takes 2 ms. */
+  private static final int LOAD_STEP_BYTES = 256 << 10;
+
+  /** The kernel ignores the part of a step that exceeds the disk's largest request. */
+  private static final int LARGE_LOAD_STEP_BYTES = 1 << 20;
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
@@ -146,10 +154,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     this.disk = new FlushLoopWork(appendLoop, flushLoop, this);
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
     this.journal = new Journal(storage, config.journal().bytes(), disk::run);
-    this.pacedReads =
-        new ReadQueue(readers, appendLoop, clock, meter, config.journal().pacesReads());
+    this.pacedReads = new ReadQueue(readers, appendLoop, clock, meter, this::pacesReads);
     this.flush = new FlushStage(directory, journal, config.journal(), clock, meter, this::failed);
-    this.writeBehind = new WriteBehind(storage, appendLoop, flushLoop, this::failed);
+    this.writeBehind =
+        new WriteBehind(storage, appendLoop, flushLoop, this::hasPacedReader, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.segmentCheckpointer = new SegmentCheckpointer(storage, disk);
     this.shrinker =
@@ -321,6 +329,25 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   @Override
   public void readPaced(PacedRead read) {
     pacedReads.add(read);
+  }
+
+  @Override
+  public void loadFromDisk(LogFile file, long position, int length) {
+    meter.count(Work.READERS, length);
+    if (pacesReads()) {
+      file.load(
+          position,
+          length,
+          meter.isActive(Work.PRODUCERS) ? LOAD_STEP_BYTES : LARGE_LOAD_STEP_BYTES);
+    }
+  }
+
+  private boolean hasPacedReader() {
+    return meter.isActive(Work.READERS) && pacesReads();
+  }
+
+  private boolean pacesReads() {
+    return config.journal().pacesReads().getAsBoolean();
   }
 
   @Override

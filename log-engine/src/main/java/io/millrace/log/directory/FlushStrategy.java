@@ -1,7 +1,5 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.journal.Journal;
-
 /**
  * The ways to divide writes between the journal, which costs the bandwidth for a second copy, and
  * flushes of single files, which cost operations. {@link FlushTuning} chooses between them.
@@ -19,8 +17,11 @@ enum FlushStrategy {
   /** A write of this size is unlikely to grow beyond the overhead, and need not wait. */
   private static final int TINY_WRITE_BYTES = 8 << 10;
 
-  /** Up to this size, a second copy takes less time than a flush. */
-  private static final int SMALL_WRITE_BYTES = Journal.MAX_ENTRY_BYTES / 2;
+  /**
+   * The five default batches that a producer can have in flight. With a lower limit, each stall
+   * would end in a flush of the file, which also writes all that was journaled before.
+   */
+  private static final int SMALL_WRITE_BYTES = 80 << 10;
 
   /**
    * Whether a write that fits the journal goes there at once.

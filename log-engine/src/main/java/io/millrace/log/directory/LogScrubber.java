@@ -181,6 +181,7 @@ public final class LogScrubber {
   private Segment.@Nullable Checked check(SegmentedLog log, Segment segment) {
     try {
       Segment.Checked from = checked == null ? segment.start() : checked;
+      segment.file().load(from.position(), STEP_BYTES + Segment.CHECK_MARGIN_BYTES, STEP_BYTES);
       Segment.Checked to =
           segment.verify(from, from.position() + STEP_BYTES, Long.MAX_VALUE, log::epochAt);
       return to.position() < segment.endPosition() ? to : null;

@@ -28,8 +28,11 @@ final class ReadQueue {
   /** At the slowest pace, the interval is at most this many times the duration of a read. */
   private static final int MAX_INTERVAL_IN_READS = 4;
 
-  /** Reads may always outrun producers by this factor, so that a lagging consumer catches up. */
-  private static final double MIN_READS_PER_WRITE = 1.25;
+  /**
+   * Reads may always outrun producers by this factor, so that a lagging consumer catches up. With
+   * more, producers of small batches would lack the bandwidth to recover from a stall.
+   */
+  private static final double MIN_READS_PER_WRITE = 1.05;
 
   private final Executor readers;
   private final EventLoop timers;

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +32,12 @@ final class WriteBehind {
   /** With this many pending bytes, the write starts at once. */
   private static final int LARGE_BYTES = 1 << 20;
 
+  /**
+   * Beside a reader of the disk, segments are flushed in pieces of this size. Commits would
+   * otherwise queue behind several MiB whenever the journal is emptied.
+   */
+  private static final int PIECE_BYTES = 256 << 10;
+
   /** Writing fewer bytes costs less than waking another thread. */
   private static final int SMALL_BYTES = 64 << 10;
 
@@ -42,6 +49,7 @@ final class WriteBehind {
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
+  private final BooleanSupplier hasReader;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> scheduled = new HashSet<>();
   private final AtomicInteger queuedWrites = new AtomicInteger();
@@ -53,16 +61,18 @@ final class WriteBehind {
       LogStorage storage,
       EventLoop appendLoop,
       EventLoop flushLoop,
+      BooleanSupplier hasReader,
       Consumer<IOException> failure) {
     this.storage = storage;
     this.appendLoop = appendLoop;
     this.flushLoop = flushLoop;
+    this.hasReader = hasReader;
     this.failure = failure;
   }
 
   /** Takes note that a log has new records. */
   void add(SegmentedLog log) {
-    if (pendingBytes(log) >= LARGE_BYTES) {
+    if (pendingBytes(log) >= LARGE_BYTES || hasPiece(log, PIECE_BYTES)) {
       writeOnFlushLoop(log);
     }
     if (scheduled.add(log)) {
@@ -121,11 +131,17 @@ final class WriteBehind {
     return file == null ? 0 : file.pendingBytes();
   }
 
+  /** Counts only journaled bytes, because the others are about to get a flush of their own. */
+  private boolean hasPiece(SegmentedLog log, int bytes) {
+    return pendingBytes(log) - log.unflushedBytes() >= bytes && hasReader.getAsBoolean();
+  }
+
   private void writeOnFlushLoop(SegmentedLog log) {
     WriteBehindFile file = log.unwrittenFile();
     if (file != null && file.markQueued()) {
       queuedWrites.incrementAndGet();
-      if (!flushLoop.tryExecute(() -> write(log, file))) {
+      boolean flushes = hasPiece(log, PIECE_BYTES / 2);
+      if (!flushLoop.tryExecute(() -> write(log, file, flushes))) {
         leftQueue(file); // the next timer tries again
       }
     }
@@ -136,9 +152,12 @@ final class WriteBehind {
     file.clearQueued();
   }
 
-  private void write(SegmentedLog log, WriteBehindFile file) {
+  private void write(SegmentedLog log, WriteBehindFile file, boolean flushes) {
     try {
       file.writePending();
+      if (flushes) {
+        file.force(); // if this fails, so does the flush that would empty the journal
+      }
     } catch (IOException e) {
       // Retry on the append loop, which reports the failure, unless the log was deleted or
       // truncated meanwhile.

@@ -10,6 +10,7 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
+import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,10 @@ public interface LogHost {
       read.refuse(e);
     }
   }
+
+  /** Prepares a read of bytes that are not in the page cache. On one of the {@link #readers}. */
+  @Internal
+  default void loadFromDisk(LogFile file, long position, int length) {}
 
   /** Where a reader reserves the records that it copies to the heap. Any thread. */
   default ReadMemory readMemory() {

@@ -1,7 +1,6 @@
 package io.millrace.log.partition;
 
 import io.millrace.log.AbortedTransaction;
-import io.millrace.log.DiskMeter;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
@@ -32,7 +31,7 @@ final class LogReader {
 
   private final LogState state;
   private final DiskLoads loads;
-  private final DiskMeter meter;
+  private final LogHost host;
   private final AbortedSearch aborted;
   private final LongConsumer suspects;
 
@@ -48,7 +47,7 @@ final class LogReader {
   LogReader(LogState state, LogHost host, LongConsumer suspects) {
     this.state = state;
     this.suspects = suspects;
-    this.meter = host.meter();
+    this.host = host;
     this.aborted = new AbortedSearch(state);
     this.loads = new DiskLoads(host.readers(), host::readPaced, state.clock, this::loadNow);
   }
@@ -202,8 +201,8 @@ final class LogReader {
    * On a reader of the directory. Batches that are not in the page cache are read to check them.
    */
   private LogRead loadNow(long fromOffset, int maxBytes, boolean minOneBatch) {
+    loadPages(fromOffset, maxBytes);
     LogRead read = fromFiles(fromOffset, maxBytes, state.offsets.logEndAcquire(), minOneBatch);
-    meter.count(DiskMeter.Work.READERS, read.asRecords().sizeInBytes());
     read.asRecords().release();
     if (read instanceof LogRead.Data data) {
       try {
@@ -216,6 +215,26 @@ final class LogReader {
       }
     }
     return read;
+  }
+
+  /** Comes before any read of the segment, because even one header starts the read-ahead. */
+  private void loadPages(long fromOffset, int maxBytes) {
+    Segment segment = state.segments.floor(fromOffset);
+    if (segment == null) {
+      return;
+    }
+    try {
+      long from = segment.expectedPosition(fromOffset);
+      int length =
+          (int)
+              Math.min(segment.endPosition() - from, (long) maxBytes + Segment.CHECK_MARGIN_BYTES);
+      if (length > 0 && !segment.file().isCached(from, length)) {
+        state.recent.forgetBefore(segment.nextOffset()); // the load hides that pages were missing
+        host.loadFromDisk(segment.file(), from, length);
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot load records partition={}", state.id, e); // the read reports the cause
+    }
   }
 
   private interface FileRead<T> {

@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
 @SingleWriter
 public final class Segment {
 
+  /** A check reads whole buffers and the next header, and so gets this far beyond its batches. */
+  @Internal public static final int CHECK_MARGIN_BYTES = 80 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
 
   /**
@@ -310,6 +313,12 @@ public final class Segment {
   @Internal
   public Span spanBefore(long offset) throws IOException {
     return index().spanOf(relative(offset));
+  }
+
+  /** Where a read from an offset is expected to begin. Reads the index, but no records. */
+  @Internal
+  public long expectedPosition(long offset) throws IOException {
+    return index().positionOf(relative(offset));
   }
 
   /** Brings the index for a range into the page cache, so that reads there need no disk for it. */

@@ -145,6 +145,17 @@ final class SegmentIndex {
     return entries.get(entries.size() - 1);
   }
 
+  /** Where {@link #floor} finds an offset if the index is intact. Reads at most a page. */
+  int positionOf(int relativeOffset) {
+    SparseIndex entries = outline;
+    int found = entries.floor(Key.OFFSET, relativeOffset);
+    Entry head = entries.get(found);
+    SparseIndex page =
+        hasPage(entries, found) ? pages.read(head, entries.get(found + 1)) : new SparseIndex();
+    int closer = page.floor(Key.OFFSET, relativeOffset);
+    return (closer >= 0 ? page.get(closer) : head).position();
+  }
+
   /** The positions between which {@link #floor} finds an offset. Reads nothing. */
   Segment.Span spanOf(int relativeOffset) {
     SparseIndex entries = outline;

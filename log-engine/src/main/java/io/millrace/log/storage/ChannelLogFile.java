@@ -10,9 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A file of the machine. Every failure names its path. */
 final class ChannelLogFile implements LogFile {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChannelLogFile.class);
 
   private final Path path;
   private final FileChannel channel;
@@ -74,6 +78,36 @@ final class ChannelLogFile implements LogFile {
     try {
       long inFile = Math.min(length, channel.size() - position);
       return inFile <= 0 || PageCache.holds(channel, position, (int) inFile);
+    } finally {
+      sizeLock.unlockRead(stamp);
+    }
+  }
+
+  @Override
+  public void load(long position, int length, int stepBytes) {
+    try {
+      for (long at = position, end = position + length; at < end; ) {
+        int requested = request(at, Math.min(stepBytes, end - at));
+        at += requested;
+        // Reading the last byte waits for the step.
+        if (requested == 0 || read(ByteBuffer.allocate(1), at - 1) == 0) {
+          return;
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot load records path={}", path, e);
+    }
+  }
+
+  /** Returns how many of these bytes the kernel has begun to read. */
+  private int request(long position, long length) throws IOException {
+    long stamp = sizeLock.tryReadLock();
+    if (stamp == 0) {
+      return 0;
+    }
+    try {
+      int inFile = (int) Math.max(0, Math.min(length, channel.size() - position));
+      return inFile > 0 && PageCache.request(channel, position, inFile) ? inFile : 0;
     } finally {
       sizeLock.unlockRead(stamp);
     }

@@ -1,5 +1,6 @@
 package io.millrace.log.storage;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.record.Records;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,6 +32,16 @@ public interface LogFile extends Closeable {
    * known, as during a truncation. Reads nothing.
    */
   boolean isCached(long position, int length) throws IOException;
+
+  /**
+   * Tries to bring exactly these bytes into the page cache. A read would start the kernel's
+   * read-ahead, which can queue several MiB for each file before the next commit. Failures are left
+   * for the read that follows.
+   *
+   * @param stepBytes how much the disk is asked for at a time
+   */
+  @Internal
+  default void load(long position, int length, int stepBytes) {}
 
   /** Writes all remaining bytes at a position. */
   void write(ByteBuffer from, long position) throws IOException;

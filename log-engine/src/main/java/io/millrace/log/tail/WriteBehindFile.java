@@ -221,6 +221,12 @@ public final class WriteBehindFile implements LogFile {
     return file.isCached(position, length);
   }
 
+  @Internal
+  @Override
+  public void load(long position, int length, int stepBytes) {
+    file.load(position, length, stepBytes);
+  }
+
   @Override
   public Records slice(long position, int length) throws IOException {
     if (position + length <= writtenEnd()) {

@@ -42,7 +42,7 @@ final class ReadQueueTest {
 
   @Test
   void readsStillOutrunTheWrites_soThatAConsumerCatchesUp() {
-    assertThat(readsInASecondBeside(80 * READ_BYTES / 25, 40)).isBetween(95, 110);
+    assertThat(readsInASecondBeside(80 * READ_BYTES / 25, 40)).isBetween(81, 90);
   }
 
   @Test
