@@ -23,6 +23,26 @@ jobs:
       - run: mvn test -Dmillrace.seeds=240 -Dsimulation.jit.level=4 -Dexcluded.tags=
       - run: .ci/search 120 ${{ github.run_number }}00000
 
+  # ARM reorders more memory accesses than x86, so it shows missing fences that x86 hides.
+  races:
+    strategy:
+      fail-fast: false
+      matrix:
+        machine: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.machine }}
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: system-tests/races/run
+      - run: >-
+          mvn test -pl replication -am -Dmillrace.seeds=240 -Dsimulation.jit.level=4
+          -Dtest='*ConcurrencyTest,*LincheckTest,Concurrent*Test,FrozenThreadTest'
+
   lives:
     runs-on: ubuntu-24.04
     timeout-minutes: 300

@@ -140,7 +140,8 @@ final class FrozenThreadTest {
   }
 
   @Test
-  void flusherThatRepeatsAWrite_doesNotOutliveATruncation() {
+  void flusherThatRepeatsAWrite_doesNotOutliveATruncation() throws IOException {
+    ((SegmentedLog) log).releaseJournal(); // or the release would wait for the flusher first
     CompletableFuture<Void> truncated;
     try (Freeze freeze = disk.freeze("(background|flush) write orders-0/.*log")) {
       append(log, 10);
@@ -151,6 +152,10 @@ final class FrozenThreadTest {
       await(() -> truncated.isDone() || isBlocked("append"));
     }
     finish(truncated);
+    directory.flushLoops().forEach(loop -> on(loop, () -> {}));
+
+    assertThat(Files.size(root.resolve("orders-0/00000000000000000000.log")))
+        .isEqualTo(log.sizeInBytes());
     append(log, 1);
   }
 

@@ -12,18 +12,21 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * so it uses skip lists: a concurrent hash map would lock for each change.
  */
 final class BudgetUsers {
-  private static final Comparator<BudgetUser> ORDER =
-      Comparator.comparing(BudgetUser::name).thenComparing(BudgetUser::kind);
-
-  private final Map<BudgetUser, Long> bytesByUser = new ConcurrentSkipListMap<>(ORDER);
+  private final Map<BudgetUser, Long> bytesByUser =
+      new ConcurrentSkipListMap<>(BudgetUsers::compare);
 
   /** Few users can have a notable share, so the largest is found without a search of all. */
-  private final Set<BudgetUser> notable = new ConcurrentSkipListSet<>(ORDER);
+  private final Set<BudgetUser> notable = new ConcurrentSkipListSet<>(BudgetUsers::compare);
 
   private final long notableBytes;
 
   BudgetUsers(long notableBytes) {
     this.notableBytes = Math.max(1, notableBytes);
+  }
+
+  private static int compare(BudgetUser one, BudgetUser other) {
+    int byName = one.name().compareTo(other.name());
+    return byName != 0 ? byName : one.kind().compareTo(other.kind());
   }
 
   void add(BudgetUser user, long change) {

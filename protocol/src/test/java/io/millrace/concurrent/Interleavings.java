@@ -13,7 +13,7 @@ import org.junit.jupiter.api.function.Executable;
 /**
  * Model checking for the lock-free classes. Lincheck runs their real code and decides at each
  * access of shared memory which thread continues. It finds ordering bugs in the program, but not
- * those caused by a processor's store buffer or by compiler reordering; {@link Race} covers these.
+ * those caused by a processor's store buffer or by compiler reordering; see {@link #exploreRace}.
  *
  * <p>A build explores for a few seconds per class; {@code -Dmillrace.effort=20} explores twenty
  * times as long.
@@ -60,18 +60,39 @@ public final class Interleavings {
     }
   }
 
-  /** Explores a race. Each interleaving gets a new state. */
+  /**
+   * Explores a race. {@code system-tests/races/run} looks for the calls of this method, and runs
+   * the same races under jcstress. So pass the constructor of a class that is nested in the test.
+   */
   public static void exploreRace(int invocations, Callable<TwoActors> newRace) {
-    explore(invocations, () -> runOnce(newRace));
+    explore(invocations, new RaceProgram(newRace));
   }
 
-  private static void runOnce(Callable<TwoActors> newRace) {
-    try {
-      TwoActors race = shared(newRace.call());
-      inParallel(unchecked(race::first), unchecked(race::second));
-      race.verify();
-    } catch (Exception e) {
-      throw new AssertionError(e);
+  private static final class RaceProgram implements Runnable {
+    private final Callable<TwoActors> newRace;
+
+    /**
+     * Lincheck instruments only the classes that it finds in the fields of the program, or that it
+     * sees being created. It does not see a constructor reference create the race, so it needs this
+     * state of the warm-up run. Otherwise it would never switch threads inside an actor.
+     */
+    @SuppressWarnings("unused")
+    private @Nullable TwoActors sample;
+
+    RaceProgram(Callable<TwoActors> newRace) {
+      this.newRace = newRace;
+    }
+
+    @Override
+    public void run() {
+      try {
+        TwoActors race = shared(newRace.call());
+        sample = race;
+        inParallel(unchecked(race::first), unchecked(race::second));
+        race.verify();
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
     }
   }
 

@@ -3,7 +3,7 @@ package io.millrace.log.segment;
 import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
-import io.millrace.concurrent.Race;
+import io.millrace.concurrent.TwoActors;
 import io.millrace.log.segment.SparseIndex.Key;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,12 +50,12 @@ final class SparseIndexConcurrencyTest {
   }
 
   @Test
-  void lookUp_whileEntriesAreAdded_isSafeUnderMemoryReordering() {
-    Race.inVmOfItsOwn(Growing.class);
+  void lookUp_whileTheColumnsGrow_findsWholeEntries() {
+    Interleavings.exploreRace(150, Growing::new);
   }
 
   /** Adds ten entries, which grows the columns, while a reader looks up the last one. */
-  static final class Growing {
+  static final class Growing implements TwoActors {
     private final SparseIndex index = new SparseIndex();
     private int found;
 
@@ -65,26 +65,24 @@ final class SparseIndexConcurrencyTest {
       }
     }
 
-    private void grow() {
+    @Override
+    public void first() {
       for (int i = 10; i < 20; i++) {
         add(index, i);
       }
     }
 
-    private void look() {
+    @Override
+    public void second() {
       found = Integer.MAX_VALUE;
       for (int i = 0; i < 20; i++) {
         found = Math.min(found, position(index, Key.OFFSET, 1_000));
       }
     }
 
-    public static void main(String[] args) {
-      Race.run(
-          40,
-          Growing::new,
-          Growing::grow,
-          Growing::look,
-          met -> check(met.found >= 900, "an entry is counted but not visible: " + met.found));
+    @Override
+    public void verify() {
+      check(found >= 900, "an entry is counted but not visible: " + found);
     }
   }
 }

@@ -28,24 +28,36 @@ final class FileCacheConcurrencyTest {
     private final AtomicInteger flushedWrites = new AtomicInteger();
     private final AtomicInteger descriptors = new AtomicInteger();
     private final FileCache cache = new FileCache(8, this, FlushTimer.NONE);
-    private final FileChannel file = cache.open("file", true);
+    private final CachedChannel file =
+        Interleavings.shared((CachedChannel) cache.open("file", true));
 
     Evicting() throws IOException {}
 
+    /**
+     * The step of an eviction that races with the calls. The search for a file has the cache's
+     * lock.
+     */
+    private void evict() throws IOException {
+      FileChannel descriptor = file.detachIfIdle();
+      if (descriptor != null) {
+        descriptor.close();
+      }
+    }
+
     @Override
     public void first() throws IOException {
-      file.read(ByteBuffer.allocate(1), 0);
       file.write(ByteBuffer.allocate(1), 0);
       file.write(ByteBuffer.allocate(1), 1);
+      file.read(ByteBuffer.allocate(1), 0);
     }
 
     @Override
     public void second() throws IOException {
-      cache.makeRoom();
+      evict();
       int before = writes.get();
       file.force(false);
       check(flushedWrites.get() >= before - 1, "the flush has left out a write that had ended");
-      cache.makeRoom();
+      evict();
     }
 
     @Override
@@ -55,7 +67,7 @@ final class FileCacheConcurrencyTest {
       file.force(false);
       check(flushedWrites.get() == 2, "a write is not flushed");
       check(cache.unflushedFilesLeft() == MAX_UNFLUSHED, "a flushed file is still counted");
-      cache.makeRoom();
+      evict();
       check(descriptors.get() == 0, "an idle descriptor cannot be closed");
     }
 
@@ -72,7 +84,7 @@ final class FileCacheConcurrencyTest {
 
     @Override
     public boolean takeSpare() {
-      return false; // so each call of makeRoom evicts
+      return true;
     }
 
     private final class Descriptor extends UnsupportedChannel {

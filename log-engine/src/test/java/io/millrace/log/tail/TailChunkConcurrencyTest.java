@@ -3,7 +3,7 @@ package io.millrace.log.tail;
 import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
-import io.millrace.concurrent.Race;
+import io.millrace.concurrent.TwoActors;
 import io.millrace.protocol.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -87,35 +87,33 @@ final class TailChunkConcurrencyTest {
   }
 
   @Test
-  void read_whileBatchesArePublished_isSafeUnderMemoryReordering() {
-    Race.inVmOfItsOwn(Filling.class);
+  void read_thatFollowsTheAppendLoop_findsWholeBatches() {
+    Interleavings.exploreRace(150, Filling::new);
   }
 
   /** Batches are published one by one while a reader follows. */
-  static final class Filling {
+  static final class Filling implements TwoActors {
     private static final int BATCHES = 18;
     private final TailChunk chunk = new TailChunk(0, Unpooled.buffer(CAPACITY, CAPACITY));
 
-    private void fill() {
+    @Override
+    public void first() {
       for (int i = 0; i < BATCHES; i++) {
         stage(chunk, i);
         chunk.show();
       }
     }
 
-    private void follow() {
+    @Override
+    public void second() {
       for (int i = 0; i < BATCHES; i++) {
         TailChunkConcurrencyTest.read(chunk, i, i + 1);
       }
     }
 
-    public static void main(String[] args) {
-      Race.run(
-          20,
-          Filling::new,
-          Filling::fill,
-          Filling::follow,
-          met -> TailChunkConcurrencyTest.read(met.chunk, 0, BATCHES));
+    @Override
+    public void verify() {
+      read(chunk, 0, BATCHES);
     }
   }
 }

@@ -4,7 +4,7 @@ import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Interleavings;
 import io.millrace.concurrent.QueueLoop;
-import io.millrace.concurrent.Race;
+import io.millrace.concurrent.TwoActors;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -126,28 +126,31 @@ class DataWaitersConcurrencyTest {
   }
 
   @Test
-  void register_whileTheEndMoves_isSafeUnderMemoryReordering() {
-    Race.inVmOfItsOwn(Missed.class);
+  void register_whileTheEndMovesOnce_isNotMissed() {
+    Interleavings.exploreRace(150, Missed::new);
   }
 
   /**
    * The loop stores the end and then looks for waiters; a waiter stores itself and then looks at
    * the end. Without a fence on both sides each may miss the other.
    */
-  static final class Missed {
+  static final class Missed implements TwoActors {
+    private final Partition partition = new Partition();
+    private final Fetcher fetcher = new Fetcher(1);
 
-    private record Meeting(Partition partition, Fetcher fetcher) {}
+    @Override
+    public void first() {
+      partition.growTo(1, 1);
+    }
 
-    public static void main(String[] args) {
-      Race.run(
-          100,
-          () -> new Meeting(new Partition(), new Fetcher(1)),
-          meeting -> meeting.partition.growTo(1, 1),
-          meeting -> meeting.partition.waiters.register(meeting.fetcher.fetch, 0),
-          meeting ->
-              check(
-                  meeting.fetcher.fetch.isDone(),
-                  "a fetch sleeps and the end has moved beyond what it has seen"));
+    @Override
+    public void second() {
+      partition.waiters.register(fetcher.fetch, 0);
+    }
+
+    @Override
+    public void verify() {
+      check(fetcher.fetch.isDone(), "a fetch sleeps and the end has moved beyond what it has seen");
     }
   }
 }
