@@ -50,15 +50,23 @@ final class ReplayTest {
     accesses.clear();
   }
 
-  @Test
-  void load_comesFirst_andCoversAllReadsButLittleMore() {
-    for (long offset = 0; offset < OLD_BATCHES; offset += 7) {
+  /** A region of large batches has no index page, so a read scans from the region's start. */
+  @ParameterizedTest
+  @CsvSource({"16000, 250000", "130000, 1400000", "700000, 1700000"})
+  void load_comesFirst_andCoversAllReadsButLittleMore(int batchBytes, long mostBytes) {
+    long first = fixture.log.logEndOffset();
+    for (int bytes = 0; bytes < 4_000_000; bytes += batchBytes) {
+      fixture.append("x".repeat(batchBytes));
+    }
+    fixture.stopAndReopen();
+
+    for (long offset = first + 2; offset < fixture.log.logEndOffset(); offset++) {
       accesses.clear();
       fetch(offset).asRecords().release();
 
       Access load = accesses.get(0);
       assertThat(load.kind()).isEqualTo("load");
-      assertThat(load.to() - load.from()).isLessThan(2 * FETCH_BYTES);
+      assertThat(load.to() - load.from()).isLessThan(mostBytes);
       assertThat(accesses).allMatch(read -> read.from() >= load.from() && read.to() <= load.to());
     }
   }

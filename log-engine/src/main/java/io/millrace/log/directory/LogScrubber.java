@@ -35,6 +35,10 @@ public final class LogScrubber {
   private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);
 
   private static final int STEP_BYTES = 256 << 10;
+
+  /** A step ends with a whole batch, which by default has at most 1 MiB. */
+  private static final int LOAD_BYTES = STEP_BYTES + (1 << 20) + Segment.CHECK_MARGIN_BYTES;
+
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Rounds begin no more often than this, however little there is to read. */
@@ -181,7 +185,7 @@ public final class LogScrubber {
   private Segment.@Nullable Checked check(SegmentedLog log, Segment segment) {
     try {
       Segment.Checked from = checked == null ? segment.start() : checked;
-      segment.file().load(from.position(), STEP_BYTES + Segment.CHECK_MARGIN_BYTES, STEP_BYTES);
+      segment.file().load(from.position(), LOAD_BYTES, STEP_BYTES);
       Segment.Checked to =
           segment.verify(from, from.position() + STEP_BYTES, Long.MAX_VALUE, log::epochAt);
       return to.position() < segment.endPosition() ? to : null;

@@ -224,10 +224,10 @@ final class LogReader {
       return;
     }
     try {
-      long from = segment.expectedPosition(fromOffset);
-      int length =
-          (int)
-              Math.min(segment.endPosition() - from, (long) maxBytes + Segment.CHECK_MARGIN_BYTES);
+      Segment.Span first = segment.spanAround(fromOffset);
+      long from = first.from();
+      long to = first.to() + maxBytes + Segment.CHECK_MARGIN_BYTES;
+      int length = (int) (Math.min(to, segment.endPosition()) - from);
       if (length > 0 && !segment.file().isCached(from, length)) {
         state.recent.forgetBefore(segment.nextOffset()); // the load hides that pages were missing
         host.loadFromDisk(segment.file(), from, length);

@@ -315,10 +315,10 @@ public final class Segment {
     return index().spanOf(relative(offset));
   }
 
-  /** Where a read from an offset is expected to begin. Reads the index, but no records. */
+  /** The range in which the batch of an offset lies. Reads the index, but no records. */
   @Internal
-  public long expectedPosition(long offset) throws IOException {
-    return index().positionOf(relative(offset));
+  public Span spanAround(long offset) throws IOException {
+    return index().around(relative(offset), endPosition());
   }
 
   /** Brings the index for a range into the page cache, so that reads there need no disk for it. */

@@ -145,15 +145,22 @@ final class SegmentIndex {
     return entries.get(entries.size() - 1);
   }
 
-  /** Where {@link #floor} finds an offset if the index is intact. Reads at most a page. */
-  int positionOf(int relativeOffset) {
+  /**
+   * The entries around an offset, if the index is intact. Reads at most a page.
+   *
+   * @param end stands for the entry after the last
+   */
+  Segment.Span around(int relativeOffset, long end) {
     SparseIndex entries = outline;
     int found = entries.floor(Key.OFFSET, relativeOffset);
     Entry head = entries.get(found);
     SparseIndex page =
         hasPage(entries, found) ? pages.read(head, entries.get(found + 1)) : new SparseIndex();
     int closer = page.floor(Key.OFFSET, relativeOffset);
-    return (closer >= 0 ? page.get(closer) : head).position();
+    long nextHead = found + 1 < entries.size() ? entries.get(found + 1).position() : end;
+    return new Segment.Span(
+        (closer >= 0 ? page.get(closer) : head).position(),
+        closer + 1 < page.size() ? page.get(closer + 1).position() : nextHead);
   }
 
   /** The positions between which {@link #floor} finds an offset. Reads nothing. */
