@@ -3,6 +3,7 @@ package io.millrace.log.producer;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -30,9 +31,13 @@ public final class ProducerMemory {
 
   ProducerMemory() {}
 
+  private Account account() {
+    return Objects.requireNonNull(account.get());
+  }
+
   /** Moves the count to a budget, even if that has no room. */
   public void countIn(HeapBudget other) {
-    countIn(other, account.get().user.name());
+    countIn(other, account().user.name());
   }
 
   /** The same, and charges it to the log's topic. */
@@ -57,17 +62,17 @@ public final class ProducerMemory {
 
   /** Only the log's owner calls this and {@link #add}, so the bytes do not change meanwhile. */
   void clear() {
-    add(-account.get().bytes);
+    add(-account().bytes);
   }
 
   /** Whether the budget is beyond even its reserve, and this topic has a part in that. */
   boolean isOverrun() {
-    Account now = account.get();
+    Account now = account();
     return now.budget.used() / 3 * 2 > now.budget.limit() && now.budget.isNotable(now.user);
   }
 
   SequenceVerdict admit(long producerId) {
-    Account now = account.get();
+    Account now = account();
     if (now.budget.admitsNew(now.user, PRODUCER_BYTES)) {
       return SequenceVerdict.Next.BEGIN;
     }

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -83,10 +84,14 @@ final class CachedChannel extends FileChannel {
     this.cache = cache;
   }
 
+  private State state() {
+    return Objects.requireNonNull(state.get());
+  }
+
   /** Changes the state, and returns the former one. */
   private State update(UnaryOperator<State> change) {
     while (true) {
-      State before = state.get();
+      State before = state();
       State after = change.apply(before);
       if (state.compareAndSet(before, after)) {
         if (before.isUnflushed() != after.isUnflushed()) {
@@ -124,7 +129,7 @@ final class CachedChannel extends FileChannel {
 
   /** Gives up the descriptor, unless a call is using it or a write is not flushed. */
   @Nullable FileChannel detachIfIdle() {
-    State now = state.get();
+    State now = state();
     return now.calls == 0 && !now.isUnflushed() && state.compareAndSet(now, now.with(null))
         ? now.descriptor
         : null;
@@ -141,7 +146,7 @@ final class CachedChannel extends FileChannel {
 
   /** Whether the file has to keep its descriptor until a flush. */
   boolean isUnflushed() {
-    return state.get().isUnflushed();
+    return state().isUnflushed();
   }
 
   private FileChannel acquire() throws IOException {
@@ -201,7 +206,7 @@ final class CachedChannel extends FileChannel {
    */
   @Override
   public void force(boolean metaData) throws IOException {
-    State now = state.get();
+    State now = state();
     if (failedFlush == null
         && isOpen()
         && now.descriptor == null
@@ -223,7 +228,7 @@ final class CachedChannel extends FileChannel {
     if (failedFlush != null) {
       throw failedFlush;
     }
-    long included = state.get().writes;
+    long included = state().writes;
     try {
       open.force(metaData);
     } catch (IOException e) {
