@@ -39,6 +39,7 @@ public final class ReplicatedPartition {
 
   private final TopicPartitionId id;
   private final PartitionLog log;
+  private final ReadBack readBack;
   private final EventLoop loop;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
@@ -61,6 +62,7 @@ public final class ReplicatedPartition {
   ReplicatedPartition(PartitionLog log, ReplicaContext context, int endedEpoch) {
     this.id = log.id();
     this.log = log;
+    this.readBack = new ReadBack(log);
     this.loop = log.appendLoop();
     this.context = context;
     this.waiters = new PartitionWaiters(log);
@@ -626,7 +628,8 @@ public final class ReplicatedPartition {
 
   /**
    * Like {@link #lookupEpoch}, for a broker that will erase its own copy of the records. So the
-   * answer names only records that this replica has, and a damaged log confirms nothing.
+   * answer names only records that this replica has, and a damaged log confirms nothing. A log that
+   * will be the only copy is first checked for damage.
    *
    * @return epoch -1 and the log start if all records are newer than the given epoch
    */
@@ -642,7 +645,8 @@ public final class ReplicatedPartition {
       return new EpochLookup(
           refusal == ErrorCode.NONE ? ErrorCode.KAFKA_STORAGE_ERROR : refusal, EpochEnd.UNKNOWN);
     }
-    EpochEnd end = records().storedEndOfEpoch(epoch);
+    boolean isUnchecked = role.now().snapshot().isr().size() == 1 && !readBack.isComplete();
+    EpochEnd end = isUnchecked ? null : records().storedEndOfEpoch(epoch);
     return end == null
         ? new EpochLookup(ErrorCode.OFFSET_NOT_AVAILABLE, EpochEnd.UNKNOWN)
         : new EpochLookup(ErrorCode.NONE, end);

@@ -10,6 +10,9 @@ import io.millrace.log.simulated.SimulatedStorage;
 final class DiskBandwidth {
   private static final long SECOND = 1_000_000_000L;
 
+  /** A real disk makes its callers wait, so a queue cannot grow without a limit. */
+  private static final long MAX_BACKLOG_NANOS = SECOND / 2;
+
   private final SimulatedStorage disk;
   private final Clock clock;
   private final long bytesPerSecond;
@@ -28,7 +31,8 @@ final class DiskBandwidth {
   long backlogNanos() {
     long now = clock.monotonicNanos();
     long moved = movedBytes();
-    idleFromNanos = Math.max(idleFromNanos, now) + (moved - countedBytes) * SECOND / bytesPerSecond;
+    long added = (moved - countedBytes) * SECOND / bytesPerSecond;
+    idleFromNanos = now + Math.min(MAX_BACKLOG_NANOS, Math.max(0, idleFromNanos - now) + added);
     countedBytes = moved;
     return idleFromNanos - now;
   }

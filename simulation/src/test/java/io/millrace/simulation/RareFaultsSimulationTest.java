@@ -163,6 +163,25 @@ class RareFaultsSimulationTest {
         });
   }
 
+  @Test
+  void movedLog_isKept_ifItsSuccessorHasDamageThatNobodyHasRead() {
+    play(
+        incident -> {
+          incident.create(1, 1);
+          incident.write(100); // a start checks only the end of a log
+          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
+          incident.life.cluster.askUnless(
+              () -> incident.state().leader() == 2,
+              new AlterPartitionReassignments(List.of(move), true));
+          incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+          incident.stop(2);
+          incident.damageFirstRecord(2);
+          incident.start(2);
+          incident.await(
+              "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
+        });
+  }
+
   /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
   private static void loseRecordsAfterAMove(Incident incident) {
     incident.create(1, 1);
