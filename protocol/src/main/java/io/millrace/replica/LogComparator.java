@@ -75,6 +75,20 @@ public final class LogComparator {
                 older ->
                     older.lastEpoch() >= 0
                         && older.lastEpoch() < log.lastEpoch()
-                        && older.highWatermark() > log.lastEpochStart());
+                        && older.highWatermark() > log.lastEpochStart()
+                        && !isOverruled(older, all));
+  }
+
+  /**
+   * Whether a newer epoch has committed other records below the log's high watermark. An unclean
+   * election or a restore has then given up the log, and its high watermark proves nothing.
+   */
+  private static boolean isOverruled(LogExtent log, Collection<LogExtent> all) {
+    return all.stream()
+        .anyMatch(
+            newer ->
+                newer.lastEpoch() > log.lastEpoch()
+                    && newer.lastEpochStart()
+                        < Math.min(log.highWatermark(), newer.highWatermark()));
   }
 }

@@ -43,6 +43,14 @@ class LogComparatorTest {
   }
 
   @Test
+  void logThatAnElectionHasGivenUp_revealsNoDeadEnd() {
+    LogExtent givenUp = log(58, 1, 0, 58);
+
+    assertThat(best(List.of(givenUp, log(30, 2, 27, 30), log(33, 3, 30, 30)), 0, 1, 2))
+        .containsExactly(2);
+  }
+
+  @Test
   void equalLogs_allWin_exceptThoseThatMayBeDamaged() {
     var damaged = new LogExtent(10, 1, 0, 10, 0, Map.of(), false);
 

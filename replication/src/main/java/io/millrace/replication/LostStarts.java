@@ -7,6 +7,7 @@ import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.request.ReportLoss;
 import io.millrace.recovery.LostStartRule;
 import io.millrace.recovery.LostStartRule.Copy;
 import io.millrace.recovery.LostStartRule.Step;
@@ -16,6 +17,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,15 +54,37 @@ final class LostStarts {
             ? ofLeader(partition, state, end)
             : ofFollower(open, state);
     if (step == Step.ADVANCE_START) {
-      LOG.warn(
-          "no replica has the oldest segments any more, so the log now starts after them partition={} from={} to={}",
-          open.id(),
-          partition.log().logStartOffset(),
-          end);
-      // The next round repeats a deletion that fails.
-      partition.deleteRecords(end, DELETE_TIMEOUT_MS).exceptionally(TaskFailures::reportIfBug);
+      skipOnceNoted(partition, state, end);
     }
     return step;
+  }
+
+  /** The next round repeats a report or a deletion that fails. */
+  private void skipOnceNoted(ReplicatedPartition partition, PartitionImage state, long end) {
+    if (state.leaderEpoch() > 0 && state.loss().lastUncleanEpoch() == state.leaderEpoch()) {
+      skip(partition, end);
+      return;
+    }
+    context
+        .isrProposer()
+        .report(new ReportLoss(partition.id().topicId(), state.partition(), state.leaderEpoch()))
+        .whenComplete(
+            (answer, failure) -> {
+              if ((failure instanceof CompletionException ? failure.getCause() : failure)
+                  instanceof UnsupportedOperationException) {
+                skip(partition, end); // no broker of that release would heed the note
+              }
+            })
+        .exceptionally(TaskFailures::reportIfBug);
+  }
+
+  private static void skip(ReplicatedPartition partition, long end) {
+    LOG.warn(
+        "no replica has the oldest segments any more, so the log now starts after them partition={} from={} to={}",
+        partition.id(),
+        partition.log().logStartOffset(),
+        end);
+    partition.deleteRecords(end, DELETE_TIMEOUT_MS).exceptionally(TaskFailures::reportIfBug);
   }
 
   /** Replicas can lack different numbers of segments, so the leader decides part by part. */

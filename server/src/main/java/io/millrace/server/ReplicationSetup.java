@@ -11,6 +11,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.BrokerFetchers;
 import io.millrace.server.replicas.ControllerIsrProposer;
+import java.util.concurrent.TimeUnit;
 
 /** Connects the replication module to the settings and the metadata of a node. */
 final class ReplicationSetup {
@@ -37,7 +38,8 @@ final class ReplicationSetup {
             metadata::image,
             metadata::brokerEpoch,
             () -> standing(metadata),
-            new ControllerIsrProposer(metadata::alterPartition))
+            new ControllerIsrProposer(
+                metadata::alterPartition, loss -> metadata.send(loss, TimeUnit.SECONDS.toNanos(2))))
         .withTier(TierSetup.context(node, metadata));
   }
 

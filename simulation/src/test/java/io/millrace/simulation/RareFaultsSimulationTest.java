@@ -182,6 +182,29 @@ class RareFaultsSimulationTest {
         });
   }
 
+  @Test
+  void movedLog_isKept_ifItsSuccessorStartsAfterAMissingSegment() {
+    play(
+        incident -> {
+          incident.create(1, 1);
+          incident.write(100); // more than one segment
+          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
+          incident.life.cluster.askUnless(
+              () -> incident.state().leader() == 2,
+              new AlterPartitionReassignments(List.of(move), true));
+          incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+          incident.crash(1);
+          incident.stop(2);
+          incident.removeFirstSegment(2);
+          incident.start(2);
+          incident.pass(3);
+          assertThat(incident.leader().log().logStartOffset()).isPositive();
+          incident.start(1);
+          incident.await(
+              "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
+        });
+  }
+
   /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
   private static void loseRecordsAfterAMove(Incident incident) {
     incident.create(1, 1);

@@ -417,7 +417,12 @@ final class RecordModel {
       reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
       // After an undelete, such an election takes one step, in which the partition is never lost.
       PartitionImage last = previous.topics().partition(place.topicId(), place.partition());
-      if (last != null && !last.lost() && leader >= 0 && !last.isElectable(leader)) {
+      // The same holds for a last copy that gives up its damaged records.
+      boolean isIncomplete = partition.harmed.contains(leader) && partition.hasLostEveryCopy();
+      if (last != null
+          && !last.lost()
+          && leader >= 0
+          && (isIncomplete || !last.isElectable(leader))) {
         acceptAnyLeader(partition);
       }
     }

@@ -17,6 +17,7 @@ import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
+import io.millrace.metadata.request.ReportLoss;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.DiskRelief;
@@ -30,7 +31,9 @@ import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.follower.LeaderEndpoint;
 import io.millrace.replication.health.PeerWatch;
+import io.millrace.replication.leader.IsrAnswer;
 import io.millrace.replication.leader.IsrProposal;
+import io.millrace.replication.leader.IsrProposer;
 import io.millrace.server.replicas.LogEndReporter;
 import java.io.IOException;
 import java.time.Duration;
@@ -369,9 +372,17 @@ final class SimulatedNode {
             () -> metadata.get().image(),
             () -> metadata.get().brokerEpoch(),
             () -> metadata.get().standing(),
-            proposal -> {
-              proposals.accept(id, proposal);
-              return metadata.get().propose(proposal);
+            new IsrProposer() {
+              @Override
+              public CompletableFuture<IsrAnswer> propose(IsrProposal proposal) {
+                proposals.accept(id, proposal);
+                return metadata.get().propose(proposal);
+              }
+
+              @Override
+              public CompletableFuture<?> report(ReportLoss loss) {
+                return metadata.get().ask(loss);
+              }
             });
     if (store != null) {
       context =

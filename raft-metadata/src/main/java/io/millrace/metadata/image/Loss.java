@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param uncleanEpoch the leader epoch that the last unclean election began; 0 once all replicas
  *     have been in sync again
  * @param lastUncleanEpoch like {@code uncleanEpoch}, but kept for good, because a former replica
- *     can return at any time. A recovery of the quorum counts as such an election, and so does the
- *     failure of an only replica
+ *     can return at any time. Events that can hide a loss count as such an election; see {@link
+ *     #possibleBefore}
  */
 @Internal
 public record Loss(

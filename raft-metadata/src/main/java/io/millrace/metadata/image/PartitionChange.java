@@ -31,6 +31,7 @@ public record PartitionChange(
     return before != null
         && after != null
         && after.hasLeader()
+        && after.leader() != before.leader()
         && after.loss().lastUncleanEpoch() > before.loss().lastUncleanEpoch();
   }
 }

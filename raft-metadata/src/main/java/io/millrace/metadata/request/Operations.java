@@ -45,6 +45,7 @@ public final class Operations {
           new Operation<>(53, ReportMarks.class, Result.class),
           new Operation<>(54, ReportRestore.class, Result.class),
           new Operation<>(62, ReportEnds.class, Result.class),
+          new Operation<>(63, ReportLoss.class, Result.class),
           new Operation<>(41, UndeleteTopic.class, UndeleteTopic.Response.class),
           new Operation<>(42, PurgeTopics.class, Result.class),
           new Operation<>(43, AdoptTopic.class, UndeleteTopic.Response.class),

@@ -55,9 +55,9 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                             unclean,
                             Readiness.UNKNOWN.successors(image, topic, state))
                         .withoutEligible(id -> id == brokerId);
-                // An only replica may now skip its lost records. Noting that at the next election
+                // The last copy may now give up its lost records. Noting that at the next election
                 // would be too late, because a restart can hide the repair.
-                return next.replicas().size() == 1
+                return !next.hasLeader() && (unclean || next.replicas().size() == 1)
                     ? next.withLoss(next.loss().possibleBefore(next.leaderEpoch()))
                     : next;
               }

@@ -101,6 +101,7 @@ class OperationsTest {
                     new ReportEnds.Replica(
                         ID, 3, 4, new LogExtent(9, -1, 5, 7, 2, Map.of(0, 5L), true)))),
             ERROR),
+        new Example<>(new ReportLoss(ID, 3, 4), ERROR),
         new Example<>(new ReportMarks(1, 2, Map.of(ID, 1L << 40)), ERROR),
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
         new Example<>(

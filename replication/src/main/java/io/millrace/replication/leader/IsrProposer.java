@@ -1,5 +1,7 @@
 package io.millrace.replication.leader;
 
+import io.millrace.api.Internal;
+import io.millrace.metadata.request.ReportLoss;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,4 +19,13 @@ public interface IsrProposer {
    * it may have been.
    */
   CompletableFuture<IsrAnswer> propose(IsrProposal proposal);
+
+  /**
+   * Sends a {@link ReportLoss}. Fails with an {@link UnsupportedOperationException} if the
+   * controller is too old for that.
+   */
+  @Internal
+  default CompletableFuture<?> report(ReportLoss loss) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("report"));
+  }
 }

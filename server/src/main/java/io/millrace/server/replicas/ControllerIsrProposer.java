@@ -6,6 +6,7 @@ import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
 import io.millrace.metadata.request.AlterPartition.Member;
 import io.millrace.metadata.request.AlterPartition.PartitionResult;
+import io.millrace.metadata.request.ReportLoss;
 import io.millrace.replication.leader.IsrAnswer;
 import io.millrace.replication.leader.IsrProposal;
 import io.millrace.replication.leader.IsrProposer;
@@ -28,6 +29,7 @@ public final class ControllerIsrProposer implements IsrProposer {
   private record Waiting(IsrChange change, CompletableFuture<IsrAnswer> answer) {}
 
   private final Function<List<IsrChange>, CompletableFuture<AlterPartition.Response>> controller;
+  private final Function<ReportLoss, CompletableFuture<?>> losses;
 
   // Guarded by this. Each leader has one proposal at a time.
   private final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -35,7 +37,19 @@ public final class ControllerIsrProposer implements IsrProposer {
 
   public ControllerIsrProposer(
       Function<List<IsrChange>, CompletableFuture<AlterPartition.Response>> controller) {
+    this(controller, loss -> CompletableFuture.failedFuture(new UnsupportedOperationException()));
+  }
+
+  public ControllerIsrProposer(
+      Function<List<IsrChange>, CompletableFuture<AlterPartition.Response>> controller,
+      Function<ReportLoss, CompletableFuture<?>> losses) {
     this.controller = controller;
+    this.losses = losses;
+  }
+
+  @Override
+  public CompletableFuture<?> report(ReportLoss loss) {
+    return losses.apply(loss);
   }
 
   @Override
