@@ -390,6 +390,12 @@ public enum Check {
       "Logins with OAuth tokens fail on broker {node}.",
       "Check that the broker can reach sasl.oauthbearer.jwks.endpoint.url. Its audit log has the reason for each failed login.",
       ""),
+  SINGLE_SIGN_ON(
+      Severity.WARNING,
+      "identity providers that the console cannot use",
+      "Single sign-on fails on broker {node}, and its sessions pause when their ID tokens expire.",
+      "Check the provider and the http.oidc settings. Passwords and pasted tokens still work.",
+      ""),
   KEYTAB(
       Severity.PROBLEM,
       "keytabs that cannot be used",

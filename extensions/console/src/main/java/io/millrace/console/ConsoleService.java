@@ -53,6 +53,7 @@ final class ConsoleService implements NodeService {
   private final UserClients clients;
   private final HttpServer server;
   private final ScheduledExecutorService timers;
+  private @Nullable Authentication authentication; // used on the HTTP loop, once that runs
   private @Nullable Dispatcher dispatcher; // used on the HTTP loop
 
   ConsoleService(NodeContext context, HttpConfig config) {
@@ -74,6 +75,10 @@ final class ConsoleService implements NodeService {
 
   @Override
   public void start() {
+    if (context.config().oidc() != null) {
+      // The health check of the provider must not wait for a first request.
+      authentication = new Authentication(context, cluster, listener);
+    }
     Endpoint address = Objects.requireNonNull(config.address());
     if (config.isDefault()) {
       bindDefault(address);
@@ -158,7 +163,9 @@ final class ConsoleService implements NodeService {
 
   private CompletableFuture<Response> answer(Request request) {
     if (dispatcher == null) {
-      Authentication authentication = new Authentication(context, cluster, listener);
+      if (authentication == null) {
+        authentication = new Authentication(context, cluster, listener);
+      }
       Routes.Parts parts =
           new Routes.Parts(
               authentication,

@@ -8,6 +8,7 @@ import io.millrace.console.http.Router;
 import io.millrace.console.monitor.Probes;
 import io.millrace.console.monitor.RecentPast;
 import io.millrace.console.monitor.Scrapes;
+import io.millrace.server.config.OidcConfig;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -43,6 +44,12 @@ public final class Routes {
     router.add(
         "POST", "/api/v1/session", Kind.LOGIN, request -> node.get().sessions.logInAsync(request));
     router.open("DELETE", "/api/v1/session", request -> node.get().sessions.logOutAsync(request));
+    router.open(
+        "GET", OidcConfig.LOGIN_PATH, request -> node.get().sessions.beginSingleSignOn(request));
+    router.open(
+        "GET",
+        OidcConfig.CALLBACK_PATH,
+        request -> node.get().sessions.finishSingleSignOn(request));
     router.add("GET", "/metrics", Kind.SCRAPE, request -> node.get().scrapes.answer(request));
     router.get("/api/v1/history", request -> node.get().past.charts(request));
     router.get("/api/v1/decisions", request -> node.get().past.decisions(request));

@@ -53,6 +53,27 @@ public final class HttpNodes implements AutoCloseable {
     this.ports = freePorts(3 * size);
   }
 
+  /** The settings for passwords, and for tokens and single sign-on with the client "console". */
+  public static Map<String, String> singleSignOn(String issuer, String keysPath, String console) {
+    return Map.ofEntries(
+        Map.entry("listener.security.protocol.map", "CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT"),
+        Map.entry("super.users", "User:admin"),
+        Map.entry("sasl.enabled.mechanisms", "SCRAM-SHA-256,OAUTHBEARER"),
+        Map.entry("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-256"),
+        Map.entry(
+            "sasl.jaas.config",
+            "Module required username=admin password=\"" + ADMIN_PASSWORD + "\";"),
+        Map.entry("connection.failed.authentication.delay.ms", "0"),
+        Map.entry("sasl.oauthbearer.jwks.endpoint.url", issuer + keysPath),
+        Map.entry("sasl.oauthbearer.expected.issuer", issuer),
+        Map.entry("sasl.oauthbearer.expected.audience", "millrace"),
+        Map.entry("sasl.oauthbearer.sub.claim.name", "name"),
+        Map.entry("sasl.oauthbearer.groups.claim.name", "groups"),
+        Map.entry("http.oidc.issuer", issuer),
+        Map.entry("http.oidc.client.id", "console"),
+        Map.entry("http.oidc.redirect.url", console + "/api/v1/session/oidc/callback"));
+  }
+
   /** Below the ports of outgoing connections, which could take one before its node starts. */
   public static List<Integer> freePorts(int count) {
     return new SplittableRandom()

@@ -194,7 +194,7 @@ class SecuredHttpIT {
         .allMatch(
             path ->
                 path.matches(
-                    "/|/health/[a-z-]+|/api/v1/session|[\\w/.-]+\\.(js|css|svg|html|json|yaml)"));
+                    "/|/health/[a-z-]+|/api/v1/session(/oidc(/callback)?)?|[\\w/.-]+\\.(js|css|svg|html|json|yaml)"));
     assertThat(walk(https).entrySet()).allMatch(one -> one.getValue().status() == 401);
     assertThat(https.with("Cookie", "millrace-session-1=00").get("/metrics").status())
         .isEqualTo(401);

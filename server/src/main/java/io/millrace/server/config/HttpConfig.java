@@ -101,9 +101,7 @@ public record HttpConfig(
     return new HttpConfig(
         address(LISTENER, values.get(LISTENER)),
         !values.isGiven(LISTENER),
-        config.quorum().broker()
-            ? clientListener(config.listeners(), values.get(CLIENT_LISTENER))
-            : null,
+        config.quorum().broker() ? clientListener(config.listeners(), values) : null,
         values.get(ALLOWED_HOSTS),
         values.get(MAX_SERIES),
         values.get(PUBLIC_METRICS),
@@ -124,7 +122,8 @@ public record HttpConfig(
         Endpoint.parsePort(key.name(), text, text.substring(colon + 1)));
   }
 
-  private static Endpoint clientListener(ListenerConfig listeners, String name) {
+  static Endpoint clientListener(ListenerConfig listeners, ConfigValues values) {
+    String name = values.get(CLIENT_LISTENER);
     return listeners.client().stream()
         .filter(one -> name.isEmpty() || one.listener().equalsIgnoreCase(name))
         .max(Comparator.comparingInt(one -> rank(listeners, one)))

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     hidden
  * @param warnings what the operator should know about the file, in complete sentences
  * @param controllerTools null if Kafka's tools cannot use a controller port of this node
+ * @param oidc null if the console of this node has no single sign-on
  */
 public record NodeConfig(
     QuorumConfig quorum,
@@ -34,7 +35,45 @@ public record NodeConfig(
     Map<String, String> settings,
     List<String> warnings,
     @Internal List<IgnoredPlugin> ignoredPlugins,
-    @Internal @Nullable ControllerToolsConfig controllerTools) {
+    @Internal @Nullable ControllerToolsConfig controllerTools,
+    @Internal @Nullable OidcConfig oidc) {
+
+  /** A configuration without single sign-on. */
+  @Internal
+  public NodeConfig(
+      QuorumConfig quorum,
+      ListenerConfig listeners,
+      NetworkConfig network,
+      StorageConfig storage,
+      SaslConfig sasl,
+      ReplicationConfig replication,
+      AclConfig acls,
+      TopicDefaults topics,
+      GroupsConfig groups,
+      TransactionsConfig transactions,
+      Map<String, String> topicConfigDefaults,
+      Map<String, String> settings,
+      List<String> warnings,
+      List<IgnoredPlugin> ignoredPlugins,
+      @Nullable ControllerToolsConfig controllerTools) {
+    this(
+        quorum,
+        listeners,
+        network,
+        storage,
+        sasl,
+        replication,
+        acls,
+        topics,
+        groups,
+        transactions,
+        topicConfigDefaults,
+        settings,
+        warnings,
+        ignoredPlugins,
+        controllerTools,
+        null);
+  }
 
   /** A configuration without plugins, whose controller port is only for nodes. */
   public NodeConfig(
@@ -94,7 +133,8 @@ public record NodeConfig(
         settings,
         warnings,
         ignoredPlugins,
-        controllerTools);
+        controllerTools,
+        oidc);
   }
 
   /** A single node with defaults: broker and voter, clients on port 9092, data in ./data. */
@@ -144,7 +184,8 @@ public record NodeConfig(
         TopicFileDefaults.inAllUnits(file.valuesWithoutSecrets()),
         warnings.stream().map(providers::hideValues).toList(),
         file.ignoredPlugins(),
-        tools);
+        tools,
+        OidcConfig.from(values));
   }
 
   /** Every key that has an effect, for help and reference. */
@@ -157,6 +198,7 @@ public record NodeConfig(
     keys.addAll(NetworkConfig.keys());
     keys.addAll(RegistryConfig.keys());
     keys.addAll(HttpConfig.keys());
+    keys.addAll(OidcConfig.keys());
     keys.addAll(HealthConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(RemoteStorageConfig.keys());

@@ -1,5 +1,7 @@
 package io.millrace.server.sasl;
 
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.sasl.LoginFailure;
@@ -83,6 +85,21 @@ public final class DirectLogins {
               offer.exchanges().get().respond("n,,\1auth=Bearer " + token + "\1\1"),
               offer,
               () -> true);
+        });
+  }
+
+  /** Like {@link #withToken}, for the claims of an ID token that the caller has verified. */
+  @Internal
+  public ProvenUser withVerifiedClaims(InetAddress from, JWTClaimsSet claims) {
+    return audited(
+        from,
+        null,
+        () -> {
+          Logins.Offer offer = offers.get(OAUTH);
+          if (offer == null || !(offer.exchanges().get() instanceof OAuthExchange tokens)) {
+            throw notEnabled();
+          }
+          return proven(new Exchange.Step("", tokens.loginOf(claims)), offer, () -> true);
         });
   }
 

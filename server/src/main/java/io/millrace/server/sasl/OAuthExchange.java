@@ -56,20 +56,24 @@ final class OAuthExchange implements Exchange {
     if (!bearer.find()) {
       throw LoginFailure.refused("malformed message");
     }
-    JWTClaimsSet claims = verify(bearer.group(1));
+    Login login = loginOf(verify(bearer.group(1)));
+    Exchange.requireSameUser(parts.group("actAs"), ScramText.escape(login.principal().name()));
+    return new Step("", login);
+  }
+
+  /** The user, expiry and groups of a token whose signature and audience have been checked. */
+  Login loginOf(JWTClaimsSet claims) {
     if (!(claims.getClaim(config.subjectClaim()) instanceof String user) || user.isBlank()) {
       throw LoginFailure.refused("the token has no claim " + config.subjectClaim());
     }
     if (claims.getExpirationTime() == null) {
       throw LoginFailure.refused("the token has no expiry");
     }
-    Exchange.requireSameUser(parts.group("actAs"), ScramText.escape(user));
     long expiryMs = claims.getExpirationTime().toInstant().toEpochMilli();
     if (expiryMs <= clock.wallMillis()) { // accepted only because the clocks may differ
       expiryMs += TimeUnit.SECONDS.toMillis(config.clockSkewSeconds());
     }
-    return new Step(
-        "", Login.external(user, expiryMs, config.groupsClaim().groupsIn(claims.getClaims())));
+    return Login.external(user, expiryMs, config.groupsClaim().groupsIn(claims.getClaims()));
   }
 
   private JWTClaimsSet verify(String token) {

@@ -1,10 +1,13 @@
 package io.millrace.console.access;
 
+import io.millrace.api.Internal;
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.server.NodeContext;
 import io.millrace.server.config.HttpConfig;
+import io.millrace.server.config.OidcConfig;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.sasl.ProvenUser;
 import java.util.ArrayList;
@@ -17,13 +20,27 @@ import org.jspecify.annotations.Nullable;
  * Finds the user of a request: by certificate, session cookie or Authorization header. Any thread.
  */
 public final class Authentication {
-  /** The answer of the session routes. */
+  /**
+   * The answer of the session routes.
+   *
+   * @param singleSignOnUrl null if single sign-on is off
+   */
   public record SessionState(
       @Nullable String user,
       boolean loginRequired,
       List<String> methods,
       int node,
-      boolean readOnly) {
+      boolean readOnly,
+      @Nullable String singleSignOnUrl) {
+    public SessionState(
+        @Nullable String user,
+        boolean loginRequired,
+        List<String> methods,
+        int node,
+        boolean readOnly) {
+      this(user, loginRequired, methods, node, readOnly, null);
+    }
+
     public SessionState(
         @Nullable String user, boolean loginRequired, List<String> methods, int node) {
       this(user, loginRequired, methods, node, false);
@@ -35,6 +52,7 @@ public final class Authentication {
   private final ListenerRules listener;
   private final Credentials credentials;
   private final SharedSessions sessions;
+  private final @Nullable SingleSignOn singleSignOn;
 
   public Authentication(NodeContext context, ClusterAccess cluster, ListenerRules listener) {
     this.context = context;
@@ -42,6 +60,9 @@ public final class Authentication {
     this.listener = listener;
     this.credentials = new Credentials(context, listener);
     this.sessions = new SharedSessions(context, cluster, listener.name());
+    OidcConfig oidc = context.config().oidc();
+    this.singleSignOn =
+        oidc == null ? null : new SingleSignOn(context, oidc, credentials, sessions);
   }
 
   /** Whether {@link #withoutSession} has to check a password or a token, which is slow. */
@@ -75,8 +96,10 @@ public final class Authentication {
     return sessions.find(cookiesOf(request), request.remote().address());
   }
 
+  /** A paused session counts as none, so that the login page can offer the other methods. */
   public CompletableFuture<SessionState> describeAsync(Request request) {
     return session(request)
+        .exceptionally(TaskFailures.reportingBugs(paused -> Optional.empty()))
         .thenApply(
             found ->
                 state(
@@ -93,11 +116,12 @@ public final class Authentication {
     }
     ProvenUser user = credentials.prove(request.remote(), request.body(Credentials.Secret.class));
     List<SessionCookie> earlier = cookiesOf(request);
-    SessionCookie next = sessions.begin(user);
-    List<String> cookies = new ArrayList<>(List.of(next.set(request)));
+    SessionCookie next = sessions.begin(user.principal(), Sessions.Login.of(user));
+    boolean secure = SessionCookie.isSecure(request);
+    List<String> cookies = new ArrayList<>(List.of(next.set(secure)));
     earlier.stream()
         .filter(one -> one.node() != next.node())
-        .forEach(one -> cookies.add(one.clear(request)));
+        .forEach(one -> cookies.add(one.clear(secure)));
     return sessions
         .end(earlier)
         .thenApply(
@@ -106,8 +130,32 @@ public final class Authentication {
 
   public CompletableFuture<Response> logOutAsync(Request request) {
     List<SessionCookie> cookies = cookiesOf(request);
-    List<String> cleared = cookies.stream().map(one -> one.clear(request)).toList();
+    boolean secure = SessionCookie.isSecure(request);
+    List<String> cleared = cookies.stream().map(one -> one.clear(secure)).toList();
     return sessions.end(cookies).thenApply(ended -> Response.empty(204).withCookies(cleared));
+  }
+
+  /** Sends the browser to the identity provider. */
+  @Internal
+  public CompletableFuture<Response> beginSingleSignOn(Request request) {
+    return singleSignOn().begin(request);
+  }
+
+  /** Takes the browser back from the identity provider. */
+  @Internal
+  public CompletableFuture<Response> finishSingleSignOn(Request request) {
+    return singleSignOn().finish(request);
+  }
+
+  private SingleSignOn singleSignOn() {
+    cluster.node();
+    if (singleSignOn == null) {
+      throw new HttpException(
+          409,
+          "Node %s has no single sign-on. Set http.oidc.issuer on every broker that serves the console."
+              .formatted(context.nodeId()));
+    }
+    return singleSignOn;
   }
 
   /** The user of a request. Blocks. */
@@ -151,6 +199,7 @@ public final class Authentication {
         listener.usesSasl() || listener.requiresCertificate(),
         methods,
         context.nodeId(),
-        HttpConfig.of(context.config()).readOnly());
+        HttpConfig.of(context.config()).readOnly(),
+        singleSignOn == null ? null : singleSignOn.loginUrl());
   }
 }

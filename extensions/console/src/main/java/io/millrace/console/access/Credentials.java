@@ -37,12 +37,16 @@ public final class Credentials {
     return context.broker().orElseThrow().logins().direct(listener.name());
   }
 
-  ProvenUser prove(Remote remote, Secret secret) {
-    // On the client listener, each attempt costs a connection.
+  /** On the client listener, each attempt costs a connection. */
+  void countAttempt(Remote remote) {
     if (context.broker().orElseThrow().quotas().connectionDelayMillis(remote.address()) != 0) {
       throw new HttpException(
           429, "This address has exceeded its connection_creation_rate. Try again.");
     }
+  }
+
+  ProvenUser prove(Remote remote, Secret secret) {
+    countAttempt(remote);
     try {
       if (secret.token != null) {
         return logins().withToken(remote.address(), secret.token);

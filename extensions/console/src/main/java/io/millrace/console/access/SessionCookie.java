@@ -28,20 +28,23 @@ record SessionCookie(int node, String token) {
         .toList();
   }
 
+  /** Whether the browser of a request from a script uses HTTPS, which a proxy may end. */
+  static boolean isSecure(Request request) {
+    return request.remote().usesTls()
+        || String.valueOf(request.header("Origin")).startsWith("https:");
+  }
+
   /** The value of Set-Cookie that stores this cookie. */
-  String set(Request request) {
-    return header(request, token, Sessions.LIFETIME);
+  String set(boolean secure) {
+    return header(secure, token, Sessions.LIFETIME);
   }
 
   /** The value of Set-Cookie that removes it. */
-  String clear(Request request) {
-    return header(request, "", Duration.ZERO);
+  String clear(boolean secure) {
+    return header(secure, "", Duration.ZERO);
   }
 
-  private String header(Request request, String value, Duration lifetime) {
-    // A proxy may end TLS before the node.
-    boolean secure =
-        request.remote().usesTls() || String.valueOf(request.header("Origin")).startsWith("https:");
+  private String header(boolean secure, String value, Duration lifetime) {
     return "%s%s=%s; Max-Age=%s; Path=/; HttpOnly; SameSite=Strict%s"
         .formatted(PREFIX, node, value, lifetime.toSeconds(), secure ? "; Secure" : "");
   }

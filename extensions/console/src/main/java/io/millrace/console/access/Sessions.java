@@ -3,6 +3,8 @@ package io.millrace.console.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.console.http.HttpException;
+import io.millrace.protocol.acl.Principal;
 import io.millrace.server.sasl.ProvenUser;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The logins of browsers, by random token. They hold no password and end with the process. Any
@@ -23,7 +26,21 @@ final class Sessions {
   static final int MAX_PER_USER = 20;
   private static final int MAX = 5_000;
 
-  private record Session(ProvenUser user, long beganNanos) {}
+  /** Who a session's user is at the moment. */
+  interface Login {
+    /**
+     * Empty once the login has ended. Does not block, and may fail with {@link Sessions#paused}.
+     */
+    CompletableFuture<Optional<ProvenUser>> user();
+
+    static Login of(ProvenUser user) {
+      return () ->
+          CompletableFuture.completedFuture(
+              Optional.of(user).filter(one -> one.isValid().getAsBoolean()));
+    }
+  }
+
+  private record Session(Principal principal, Login login, long beganNanos) {}
 
   private final SecureRandom random = new SecureRandom();
   private final Map<String, Session> oldestFirst = new LinkedHashMap<>();
@@ -33,10 +50,10 @@ final class Sessions {
     this.clock = clock;
   }
 
-  synchronized String begin(ProvenUser user) {
+  synchronized String begin(Principal principal, Login login) {
     List<String> own =
         oldestFirst.entrySet().stream()
-            .filter(one -> one.getValue().user.principal().equals(user.principal()))
+            .filter(one -> one.getValue().principal.equals(principal))
             .map(Map.Entry::getKey)
             .toList();
     if (own.size() >= MAX_PER_USER) {
@@ -47,7 +64,7 @@ final class Sessions {
     byte[] bytes = new byte[32];
     random.nextBytes(bytes);
     String token = HexFormat.of().formatHex(bytes);
-    oldestFirst.put(idOf(token), new Session(user, clock.monotonicNanos()));
+    oldestFirst.put(idOf(token), new Session(principal, login, clock.monotonicNanos()));
     return token;
   }
 
@@ -61,11 +78,24 @@ final class Sessions {
     }
   }
 
-  synchronized Optional<ProvenUser> find(String id) {
+  /** The answer for a session that cannot be used now, but has not ended. */
+  static HttpException paused() {
+    return new HttpException(
+        503,
+        "The identity provider has not renewed your login yet. Wait, or log out and use a password or a token.");
+  }
+
+  CompletableFuture<Optional<ProvenUser>> find(String id) {
+    // A logout may come while the login is being refreshed.
+    return open(id)
+        .map(login -> login.user().thenApply(user -> user.filter(any -> open(id).isPresent())))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  private synchronized Optional<Login> open(String id) {
     return Optional.ofNullable(oldestFirst.get(id))
         .filter(session -> clock.monotonicNanos() - session.beganNanos < LIFETIME.toNanos())
-        .map(Session::user)
-        .filter(user -> user.isValid().getAsBoolean());
+        .map(Session::login);
   }
 
   synchronized void end(String id) {

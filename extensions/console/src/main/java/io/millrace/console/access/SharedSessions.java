@@ -9,24 +9,30 @@ import io.millrace.protocol.message.GetNodeReportResponse.ReportValue;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.server.NodeContext;
+import io.millrace.server.config.OAuthConfig;
+import io.millrace.server.config.SaslConfig;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.server.peer.NodeReports;
 import io.millrace.server.sasl.ProvenUser;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Makes a session valid on all brokers. It stays on the node of its login, which the others ask for
- * each request, so that it ends everywhere at once. Any thread.
+ * each request, so that it ends everywhere at once and only one node refreshes it. Any thread.
  */
 final class SharedSessions {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSessions.class);
@@ -37,12 +43,22 @@ final class SharedSessions {
           .withMaxInFlight(1024);
   private static final String PRINCIPAL = "principal";
   private static final String REVISION = "revision";
+  private static final String GROUP_PREFIX = "group:";
+
+  /** Reports without a user. They are not empty, which would mean an unknown kind of report. */
+  private static final Map<String, String> ENDED = Map.of("state", "ended");
+
+  private static final Map<String, String> PAUSED = Map.of("state", "paused");
 
   private final int nodeId;
   private final ClusterAccess cluster;
   private final Sessions own;
+  private final boolean readsGroups;
   private final String findReport;
   private final String endReport;
+
+  /** The only report that nodes up to 1.3 ask for and give. It has no groups. */
+  private final String olderFindReport;
 
   /** By broker. They close with the loop of {@link ClusterAccess}. */
   private final Map<Integer, CompletableFuture<Connection>> connections = new ConcurrentHashMap<>();
@@ -54,34 +70,67 @@ final class SharedSessions {
     this.nodeId = context.nodeId();
     this.cluster = cluster;
     this.own = new Sessions(context.clock());
-    this.findReport = "session/" + listener;
+    SaslConfig.Listener logins = context.config().sasl().listeners().get(listener);
+    OAuthConfig tokens = logins == null ? null : logins.oauth();
+    this.readsGroups = tokens != null && tokens.groupsClaim().isOn();
+    this.findReport = "session-v2/" + listener;
+    this.olderFindReport = "session/" + listener;
     this.endReport = "logout/" + listener;
     context.reports().offer(findReport, this::findOwn);
+    context.reports().offer(olderFindReport, this::findOwnForOlderNode);
     context.reports().offer(endReport, this::endOwn);
   }
 
-  SessionCookie begin(ProvenUser user) {
-    return new SessionCookie(nodeId, own.begin(user));
+  SessionCookie begin(Principal principal, Sessions.Login login) {
+    return new SessionCookie(nodeId, own.begin(principal, login));
   }
 
-  /** The user of the first valid session. One whose node does not answer is not valid. */
+  /**
+   * The user of the first valid session. One whose node does not answer is not valid. Fails with
+   * {@link Sessions#paused} if there is only a session that waits for the identity provider.
+   */
   CompletableFuture<Optional<Identity>> find(List<SessionCookie> cookies, InetAddress from) {
-    return ask(cookies, findReport, this::findOwn)
+    return ask(cookies, this::findOwn, this::findAt)
         .thenApply(
-            reports ->
-                reports.stream()
-                    .filter(report -> !report.isEmpty())
-                    .findFirst()
-                    .map(report -> userIn(report, from)));
+            reports -> {
+              var valid = reports.stream().filter(one -> one.containsKey(PRINCIPAL)).findFirst();
+              if (valid.isEmpty() && reports.contains(PAUSED)) {
+                throw Sessions.paused();
+              }
+              return valid.map(report -> userIn(report, from));
+            });
   }
 
   CompletableFuture<?> end(List<SessionCookie> cookies) {
-    return ask(cookies, endReport, this::endOwn);
+    return ask(cookies, this::endOwn, (broker, id) -> send(broker, endReport, id));
   }
 
   private CompletableFuture<Map<String, String>> findOwn(String id) {
-    return CompletableFuture.completedFuture(
-        own.find(id).map(SharedSessions::reportOf).orElse(Map.of()));
+    return own.find(id)
+        .thenApply(user -> user.map(SharedSessions::reportOf).orElse(ENDED))
+        .exceptionally(TaskFailures.reportingBugs(failure -> PAUSED));
+  }
+
+  /** An older node would drop the groups, and with them their denials. */
+  private CompletableFuture<Map<String, String>> findOwnForOlderNode(String id) {
+    return findOwn(id)
+        .thenApply(
+            report -> report.keySet().equals(Set.of(PRINCIPAL, REVISION)) ? report : Map.of());
+  }
+
+  private CompletableFuture<Map<String, String>> findAt(int broker, String id) {
+    return send(broker, findReport, id)
+        .thenCompose(
+            report ->
+                report.isEmpty()
+                    ? send(broker, olderFindReport, id).thenApply(this::unlessGroupsAreLost)
+                    : CompletableFuture.completedFuture(report));
+  }
+
+  /** An older node has ignored the groups of a token. Only a stored user surely had no token. */
+  private Map<String, String> unlessGroupsAreLost(Map<String, String> report) {
+    boolean mayBeToken = Long.toString(Identity.NOT_STORED).equals(report.get(REVISION));
+    return readsGroups && mayBeToken ? ENDED : report;
   }
 
   private CompletableFuture<Map<String, String>> endOwn(String id) {
@@ -90,48 +139,63 @@ final class SharedSessions {
   }
 
   private static Map<String, String> reportOf(ProvenUser user) {
-    return Map.of(PRINCIPAL, user.principal().toString(), REVISION, Long.toString(user.revision()));
+    Map<String, String> report = new HashMap<>();
+    report.put(PRINCIPAL, user.principal().toString());
+    report.put(REVISION, Long.toString(user.revision()));
+    user.groups().names().forEach(name -> report.put(GROUP_PREFIX + report.size(), name));
+    return report;
   }
 
   private static Identity userIn(Map<String, String> report, InetAddress from) {
+    List<String> groups =
+        report.entrySet().stream()
+            .filter(entry -> entry.getKey().startsWith(GROUP_PREFIX))
+            .map(Map.Entry::getValue)
+            .toList();
     return Identity.anonymous(from)
         .asUser(
             Principal.parse(Objects.requireNonNull(report.get(PRINCIPAL))),
-            Long.parseLong(Objects.requireNonNull(report.get(REVISION))));
+            Long.parseLong(Objects.requireNonNull(report.get(REVISION))))
+        .inGroups(UserGroups.of(groups));
   }
 
   private CompletableFuture<List<Map<String, String>>> ask(
-      List<SessionCookie> cookies, String kind, NodeReports.Source here) {
+      List<SessionCookie> cookies,
+      NodeReports.Source here,
+      BiFunction<Integer, String, CompletableFuture<Map<String, String>>> elsewhere) {
     return Futures.all(
         cookies,
         cookie -> {
           String id = Sessions.idOf(cookie.token());
-          return cookie.node() == nodeId
-              ? here.report(id)
-              : send(cookie.node(), new GetNodeReportRequest(kind, id));
+          if (cookie.node() == nodeId) {
+            return here.report(id);
+          }
+          return elsewhere
+              .apply(cookie.node(), id)
+              .exceptionally(
+                  TaskFailures.reportingBugs(
+                      failure -> {
+                        LOG.debug("cannot ask broker {} about a session", cookie.node(), failure);
+                        return ENDED;
+                      }));
         });
   }
 
-  private CompletableFuture<Map<String, String>> send(int broker, GetNodeReportRequest request) {
+  private CompletableFuture<Map<String, String>> send(int broker, String kind, String id) {
     if (cluster.node().image().cluster().broker(broker) == null) {
-      return CompletableFuture.completedFuture(Map.of());
+      return CompletableFuture.completedFuture(ENDED);
     }
+    GetNodeReportRequest request = new GetNodeReportRequest(kind, id);
     return connections
         .compute(
             broker,
-            (id, last) ->
-                last != null && isUsable(last) ? last : cluster.dialer().connect(id, CONFIG))
+            (same, last) ->
+                last != null && isUsable(last) ? last : cluster.dialer().connect(broker, CONFIG))
         .thenCompose(connection -> connection.send(request, GetNodeReportResponse.class, TIMEOUT))
         .thenApply(
             answer ->
                 answer.values().stream()
-                    .collect(Collectors.toMap(ReportValue::name, ReportValue::value)))
-        .exceptionally(
-            TaskFailures.reportingBugs(
-                failure -> {
-                  LOG.debug("cannot ask broker {} about a session", broker, failure);
-                  return Map.of();
-                }));
+                    .collect(Collectors.toMap(ReportValue::name, ReportValue::value)));
   }
 
   private static boolean isUsable(CompletableFuture<Connection> connection) {

@@ -50,6 +50,31 @@ paths:
       responses:
         "204": { description: Done }
         default: { $ref: "#/components/responses/Failure" }
+  /session/oidc:
+    get:
+      operationId: beginSingleSignOn
+      tags: [Session]
+      summary: "End the browser's session, and send the browser to the identity provider"
+      security: []
+      parameters:
+        - { name: page, in: query, description: "The page of the console to return to, such as /topics", schema: { type: string } }
+      responses:
+        "303": { description: "To the provider, or to the console with login=unavailable" }
+        default: { $ref: "#/components/responses/Failure" }
+  /session/oidc/callback:
+    get:
+      operationId: finishSingleSignOn
+      tags: [Session]
+      summary: "Take the provider's answer and get a cookie, in the browser that began the login"
+      security: []
+      parameters:
+        - { name: state, in: query, schema: { type: string } }
+        - { name: code, in: query, schema: { type: string } }
+        - { name: error, in: query, schema: { type: string } }
+        - { name: iss, in: query, schema: { type: string } }
+      responses:
+        "303": { description: "To the console; after a failure with login=refused, expired or unavailable" }
+        default: { $ref: "#/components/responses/Failure" }
   /cluster:
     get:
       operationId: getCluster
@@ -1265,6 +1290,7 @@ components:
         methods: { type: array, items: { type: string, enum: [password, token, certificate] } }
         node: { type: integer }
         readOnly: { type: boolean, description: Whether this node refuses all changes }
+        singleSignOnUrl: { type: [string, "null"], description: Where a browser begins single sign-on }
     Cluster:
       type: object
       required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, diskMoves, quorum]

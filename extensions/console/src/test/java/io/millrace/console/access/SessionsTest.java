@@ -14,17 +14,18 @@ class SessionsTest {
   private final Sessions sessions = new Sessions(clock);
 
   private String logIn(String user) {
-    return Sessions.idOf(sessions.begin(new ProvenUser(Principal.user(user), 1, () -> true)));
+    ProvenUser proven = new ProvenUser(Principal.user(user), 1, () -> true);
+    return Sessions.idOf(sessions.begin(proven.principal(), Sessions.Login.of(proven)));
   }
 
   @Test
   void session_endsAfterItsLifetime() {
     String token = logIn("alice");
     clock.advanceMillis(Sessions.LIFETIME.toMillis() - 1);
-    assertThat(sessions.find(token)).isPresent();
+    assertThat(sessions.find(token).join()).isPresent();
 
     clock.advanceMillis(1);
-    assertThat(sessions.find(token)).isEmpty();
+    assertThat(sessions.find(token).join()).isEmpty();
   }
 
   @Test
@@ -33,8 +34,8 @@ class SessionsTest {
     List<String> tokens = Stream.generate(() -> logIn("alice")).limit(10_000).toList();
 
     assertThat(tokens)
-        .filteredOn(token -> sessions.find(token).isPresent())
+        .filteredOn(token -> sessions.find(token).join().isPresent())
         .hasSize(Sessions.MAX_PER_USER);
-    assertThat(sessions.find(other)).isPresent();
+    assertThat(sessions.find(other).join()).isPresent();
   }
 }

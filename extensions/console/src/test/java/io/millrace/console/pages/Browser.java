@@ -32,6 +32,9 @@ import org.openqa.selenium.support.ui.WebDriverWait;
 
 /** Headless Chromium. Each step waits for its element, within the open dialog if there is one. */
 final class Browser implements AutoCloseable {
+  /** This machine, but another site than localhost. */
+  static final String OTHER_HOST = "console.test";
+
   private static final int WIDE = 1360;
   private static final int NARROW = 390;
 
@@ -53,7 +56,9 @@ final class Browser implements AutoCloseable {
                 "--no-first-run",
                 "--hide-scrollbars",
                 "--no-proxy-server",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost")
+                "--host-resolver-rules=MAP "
+                    + OTHER_HOST
+                    + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE localhost")
             .setExperimentalOption(
                 "prefs",
                 Map.of(
@@ -61,6 +66,7 @@ final class Browser implements AutoCloseable {
                     downloads.toString(),
                     "credentials_enable_service",
                     false));
+    options.setAcceptInsecureCerts(true);
     if ("root".equals(System.getProperty("user.name"))) {
       options.addArguments("--no-sandbox");
     }
@@ -86,7 +92,11 @@ final class Browser implements AutoCloseable {
   }
 
   Browser open(int port, String page) {
-    driver.get("http://localhost:" + port + "/#" + page);
+    return open("http://localhost:" + port + "/#" + page);
+  }
+
+  Browser open(String url) {
+    driver.get(url);
     return this;
   }
 

@@ -1,0 +1,118 @@
+package io.millrace.console.access;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.TaskFailures;
+import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.server.sasl.ProvenUser;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a session asks the identity provider about its user again. Only requests cause a
+ * refresh, so an unused session does not keep the provider's session alive. One refresh runs at a
+ * time, because a provider that sees a rotated refresh token twice revokes the login. Any thread.
+ */
+final class RefreshedLogin implements Sessions.Login {
+  static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
+  static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+  /** Less than other nodes wait for the node of a session. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** What the provider said about a user, and until when that holds. */
+  record Proof(ProvenUser user, long expiryMs) {}
+
+  /** Asks the provider. Blocks, and may throw a {@link LoginFailure}. */
+  interface Source {
+    /** Empty if the provider cannot renew the proof, which then holds until its expiry. */
+    Optional<Proof> refresh();
+  }
+
+  private enum State {
+    FRESH,
+    /** The last refresh failed, and a later one may work. */
+    RETRYING,
+    NOT_RENEWABLE,
+    REFUSED
+  }
+
+  private final Source source;
+  private final Executor threads;
+  private final Clock clock;
+  private State state = State.FRESH;
+  private ProvenUser user;
+  private long dueNanos;
+  private CompletableFuture<?> refresh = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> awaited = refresh;
+
+  RefreshedLogin(Proof first, Source source, Executor threads, Clock clock) {
+    this.source = source;
+    this.threads = threads;
+    this.clock = clock;
+    this.user = first.user;
+    this.dueNanos = dueAfter(first);
+  }
+
+  @Override
+  public CompletableFuture<Optional<ProvenUser>> user() {
+    return refreshIfDue().thenApply(ended -> current());
+  }
+
+  private synchronized CompletableFuture<?> refreshIfDue() {
+    if (refresh.isDone() && isDue()) {
+      // Unlike supplyAsync, this reports a full queue in the future.
+      refresh =
+          CompletableFuture.completedFuture(source)
+              .thenApplyAsync(Source::refresh, threads)
+              .handle(TaskFailures.reportingBugs(this::finish));
+      awaited = refresh.copy().completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return awaited;
+  }
+
+  private boolean isDue() {
+    boolean isTime = clock.monotonicNanos() - dueNanos >= 0;
+    return switch (state) {
+      case FRESH -> isTime || !user.isValid().getAsBoolean();
+      case RETRYING -> isTime;
+      case NOT_RENEWABLE, REFUSED -> false;
+    };
+  }
+
+  private synchronized State finish(Optional<Proof> proof, @Nullable Throwable failure) {
+    if (failure != null) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      boolean isRefusal = cause instanceof LoginFailure known && !known.isTemporary();
+      state = isRefusal ? State.REFUSED : State.RETRYING;
+      dueNanos = clock.monotonicNanos() + RETRY_INTERVAL.toNanos();
+    } else if (proof.isEmpty()) {
+      state = State.NOT_RENEWABLE;
+    } else {
+      state = State.FRESH;
+      user = proof.get().user;
+      dueNanos = dueAfter(proof.get());
+    }
+    return state;
+  }
+
+  private long dueAfter(Proof proof) {
+    long halfLife = TimeUnit.MILLISECONDS.toNanos(proof.expiryMs - clock.wallMillis()) / 2;
+    return clock.monotonicNanos() + Math.min(halfLife, MAX_INTERVAL.toNanos());
+  }
+
+  /** Expired groups are never used, because the user may have left them or joined a denied one. */
+  private synchronized Optional<ProvenUser> current() {
+    if (state != State.REFUSED && user.isValid().getAsBoolean()) {
+      return Optional.of(user);
+    }
+    if (state == State.REFUSED || state == State.NOT_RENEWABLE) {
+      return Optional.empty();
+    }
+    throw Sessions.paused();
+  }
+}

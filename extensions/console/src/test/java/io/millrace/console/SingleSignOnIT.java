@@ -1,0 +1,360 @@
+package io.millrace.console;
+
+import static io.millrace.console.HttpNodes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jwt.PlainJWT;
+import io.millrace.console.FakeProvider.Login;
+import io.millrace.console.RawHttp.Answer;
+import io.millrace.console.access.ClusterAccess;
+import io.millrace.console.api.ApiClient;
+import io.millrace.server.peer.NodeReports;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Single sign-on and groups on three nodes, with the requests that a browser would send. */
+@Tag("thorough")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SingleSignOnIT {
+  private static final String CONSOLE = "https://console.test:8443/millrace";
+  private static final String SESSION = "/api/v1/session";
+  private static final String BEGIN = SESSION + "/oidc";
+  private static final String CALLBACK = BEGIN + "/callback";
+  private static final String ORDERS = "/api/v1/topics/orders/records";
+  private static final List<String> SALES = List.of("sales");
+  private static final List<Integer> ALL = List.of(1, 2, 3);
+
+  /** Such an ID token is valid by the allowed clock skew, and each request refreshes it. */
+  private static final long ALWAYS_DUE = -1;
+
+  @TempDir private static Path directory;
+  @AutoClose private static FakeProvider provider;
+  @AutoClose private static HttpNodes nodes;
+  private static ApiClient admin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    provider = new FakeProvider();
+    Map<String, String> file =
+        new HashMap<>(HttpNodes.singleSignOn(provider.issuer(), "/keys", CONSOLE));
+    file.put("http.oidc.client.secret", FakeProvider.SECRET);
+    provider.isDown = true; // which must not keep a node from starting
+    nodes = new HttpNodes(directory, 3, id -> file).startAll();
+    provider.isDown = false;
+    admin = new ApiClient(nodes.http(1).port(), "admin:" + HttpNodes.ADMIN_PASSWORD);
+    admin.call(201, "POST", "/topics", "{name: 'orders', partitions: 3}");
+    String read = "operation: 'read', resourceType: 'topic', name: 'orders'";
+    admin.call(
+        204, "POST", "/acls", "{principal: 'Group:interns', permission: 'deny', " + read + "}");
+    admin.call(204, "POST", "/acls", "{principal: 'Group:sales', " + read + "}");
+    for (int node : ALL) {
+      eventually(() -> assertThat(bearer(node, SALES).get(ORDERS).status()).isEqualTo(200));
+    }
+  }
+
+  @AfterEach
+  void repairProvider() {
+    provider.isDown = false;
+    provider.secret = FakeProvider.SECRET;
+  }
+
+  private static RawHttp bearer(int node, List<String> groups) {
+    return nodes.http(node).with("Authorization", "Bearer " + provider.accessToken("ann", groups));
+  }
+
+  private static String cookieOf(Answer answer) {
+    return answer.header("Set-Cookie").split(";", 2)[0];
+  }
+
+  private static RawHttp at(int node, Answer earlier) {
+    return nodes.http(node).with("Cookie", cookieOf(earlier));
+  }
+
+  /** Repeats the request, because a node remembers for a moment that the provider was down. */
+  private static Answer begin(RawHttp http, String query) {
+    List<Answer> answers = new ArrayList<>();
+    eventually(
+        () -> {
+          answers.add(0, http.get(BEGIN + query));
+          assertThat(answers.get(0).header("Location")).startsWith(provider.issuer());
+        });
+    return answers.get(0);
+  }
+
+  /** Begins on node 1, and returns to node 2. */
+  private static Answer logIn(Login login) {
+    Answer begun = begin(nodes.http(1), "?page=/topics");
+    begin(nodes.http(2), "");
+    return at(2, begun).get(CALLBACK + provider.authorize(begun.header("Location"), login));
+  }
+
+  private static Answer paste(List<String> groups) {
+    return nodes
+        .http(1)
+        .send("POST", SESSION, "{\"token\":\"" + provider.accessToken("ann", groups) + "\"}");
+  }
+
+  private static Answer logInWithPassword(RawHttp http) {
+    return http.send(
+        "POST", SESSION, "{\"user\":\"admin\",\"password\":\"" + HttpNodes.ADMIN_PASSWORD + "\"}");
+  }
+
+  private static void assertOnAllNodes(Answer login, int status) {
+    assertThat(ALL).map(node -> at(node, login).get(ORDERS).status()).containsOnly(status);
+  }
+
+  private static void assertFailed(Answer answer, String reason) {
+    assertThat(answer.header("Location")).startsWith(CONSOLE + "/?login=" + reason);
+    assertThat(answer.head()).doesNotContain("millrace-session");
+  }
+
+  @Test
+  void login_finishesOnAnotherNode_andHoldsOnAllUntilALogoutOnAny() {
+    Answer login = logIn(provider.user("ann", SALES));
+
+    assertThat(login.header("Location")).isEqualTo(CONSOLE + "/#/topics");
+    assertThat(login.header("Set-Cookie")).endsWith("HttpOnly; SameSite=Strict; Secure");
+    assertThat(login.head()).containsPattern("millrace-login-\\w+=; Max-Age=0");
+    assertThat(at(3, login).get(SESSION).json().path("user").asText()).isEqualTo("ann");
+    assertOnAllNodes(login, 200);
+
+    at(3, login).send("DELETE", SESSION, "");
+    assertOnAllNodes(login, 401);
+  }
+
+  @Test
+  void redirect_keepsItsSchemePortAndPrefix_whateverAProxySends() {
+    RawHttp proxied = nodes.http(1).with("Host", "inner:80").with("X-Forwarded-Host", "other.test");
+
+    Answer begun = begin(proxied, "");
+
+    assertThat(FakeProvider.parameters(URI.create(begun.header("Location")).getRawQuery()))
+        .containsEntry("redirect_uri", CONSOLE + CALLBACK)
+        .containsEntry("scope", "openid profile")
+        .containsEntry("code_challenge_method", "S256");
+    assertThat(begun.header("Set-Cookie"))
+        .endsWith("Path=/millrace" + CALLBACK + "; HttpOnly; SameSite=Lax; Secure");
+    assertThat(admin.get("/session").path("singleSignOnUrl").asText()).isEqualTo(CONSOLE + BEGIN);
+  }
+
+  @Test
+  void userWithManyGroups_getsASmallCookie() {
+    List<String> groups =
+        Stream.concat(
+                IntStream.range(1, 1000)
+                    .mapToObj(i -> "/europe/teams/with-a-name-as-long-as-an-id-" + i),
+                SALES.stream())
+            .toList();
+
+    Answer login = logIn(provider.user("ann", groups));
+
+    assertThat(login.head()).hasSizeLessThan(1024);
+    assertOnAllNodes(login, 200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"https://other.test/", "/a%0d%0aSet-Cookie:%20a=b", "/%C3%A4", ""})
+  void pageThatIsNoneOfOurs_becomesTheOverview(String page) {
+    Answer begun = begin(nodes.http(1), "?page=" + page);
+    String back = provider.authorize(begun.header("Location"), provider.user("ann", SALES));
+
+    assertThat(at(1, begun).get(CALLBACK + back).header("Location")).isEqualTo(CONSOLE + "/#/");
+  }
+
+  @Test
+  void callback_worksOnce_andOnlyInTheBrowserThatBegan() {
+    Answer begun = begin(nodes.http(1), "");
+    Answer otherTab = begin(nodes.http(1), "");
+    String back =
+        CALLBACK + provider.authorize(begun.header("Location"), provider.user("ann", SALES));
+
+    assertFailed(nodes.http(1).get(back), "expired");
+    assertFailed(at(1, otherTab).get(back), "expired");
+    assertFailed(at(1, begun).get(back + "&iss=https://other.test"), "refused");
+    assertFailed(
+        at(1, begun).get(back.replaceFirst("code=[^&]*", "error=access_denied")), "refused");
+    RawHttp bothTabs = nodes.http(1).with("Cookie", cookieOf(otherTab) + "; " + cookieOf(begun));
+    assertThat(cookieOf(bothTabs.get(back))).startsWith("millrace-session-1=");
+    assertFailed(at(1, begun).get(back), "refused");
+  }
+
+  private static Named<Consumer<Login>> flaw(String name, Consumer<Login> change) {
+    return Named.of(name, change);
+  }
+
+  static Stream<Named<Consumer<Login>>> flaws() {
+    return Stream.of(
+        flaw("other issuer", login -> login.claims.put("iss", "https://other.test")),
+        flaw("audience of the brokers", login -> login.claims.put("aud", "millrace")),
+        flaw("expired", login -> login.lifetimeSeconds = -60),
+        flaw("unsigned", login -> login.signer = claims -> new PlainJWT(claims).serialize()),
+        flaw(
+            "other key",
+            login -> login.signer = claims -> FakeProvider.sign(claims, FakeProvider.newKey())),
+        flaw("no user", login -> login.claims.remove("name")),
+        flaw("reserved user", login -> login.claims.put("name", "ANONYMOUS")),
+        flaw("malformed groups", login -> login.claims.put("groups", 7)),
+        flaw("cut-off groups", login -> login.claims.put("_claim_names", Map.of("groups", "a"))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("flaws")
+  void flawedIdToken_refusesALogin_andEndsASession(Consumer<Login> flaw) {
+    Login first = provider.user("ann", SALES);
+    flaw.accept(first);
+    assertFailed(logIn(first), "refused");
+
+    Login later = provider.user("ann", SALES);
+    later.lifetimeSeconds = ALWAYS_DUE;
+    Answer session = logIn(later);
+    flaw.accept(later);
+    eventually(() -> assertOnAllNodes(session, 401));
+  }
+
+  @Test
+  void idTokenOfAnotherLogin_isRefused() {
+    Login login = provider.user("ann", SALES);
+    login.claims.put("nonce", "other");
+
+    assertFailed(logIn(login), "refused");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sub", "name"})
+  void refreshAsAnotherUser_endsTheSession(String claim) {
+    Login login = provider.user("ann", SALES);
+    login.lifetimeSeconds = ALWAYS_DUE;
+    Answer session = logIn(login);
+
+    login.claims.put(claim, "admin");
+
+    eventually(() -> assertOnAllNodes(session, 401));
+  }
+
+  @Test
+  void refreshesFromAllNodesAtOnce_useEachTokenOnce_andBringNewGroups() {
+    Login login = provider.user("ann", SALES);
+    login.lifetimeSeconds = ALWAYS_DUE;
+    Answer session = logIn(login);
+
+    assertThat(IntStream.range(0, 30).parallel().mapToObj(i -> at(1 + i % 3, session).get(SESSION)))
+        .allMatch(answer -> answer.json().path("user").asText().equals("ann"));
+    assertThat(login.isRevoked).isFalse();
+
+    login.claims.put("groups", List.of());
+    eventually(() -> assertOnAllNodes(session, 403));
+    login.isRevoked = true;
+    eventually(() -> assertOnAllNodes(session, 401));
+  }
+
+  @Test
+  void whileTheProviderIsDown_sessionsPause_andPasswordsAndTokensWork() {
+    Login login = provider.user("ann", SALES);
+    login.lifetimeSeconds = 2;
+    Answer session = logIn(login);
+
+    provider.isDown = true;
+    eventually(() -> assertOnAllNodes(session, 503));
+    eventually(() -> assertFailed(at(1, session).get(BEGIN), "unavailable"));
+    assertThat(at(3, session).get(SESSION).json().path("user").isNull()).isTrue();
+    assertOnAllNodes(logInWithPassword(nodes.http(1)), 200);
+    assertOnAllNodes(paste(SALES), 200);
+    eventually(
+        () -> assertThat(admin.get("/health").toString()).contains("single-sign-on", "status 503"));
+
+    login.lifetimeSeconds = 600;
+    provider.isDown = false;
+    eventually(() -> assertOnAllNodes(session, 200));
+  }
+
+  @Test
+  void wrongClientSecret_isAFinding() {
+    provider.secret = "rotated";
+
+    assertFailed(logIn(provider.user("ann", SALES)), "unavailable");
+
+    eventually(
+        () ->
+            assertThat(admin.get("/health").toString())
+                .contains("refuses the client 'console'")
+                .doesNotContain(FakeProvider.SECRET));
+    assertThat(admin.get("/nodes/1/configs").toString())
+        .contains("http.oidc.client.secret")
+        .doesNotContain(FakeProvider.SECRET);
+  }
+
+  @Test
+  void newLogin_endsTheBrowsersEarlierSession() {
+    Answer earlier = logInWithPassword(nodes.http(3));
+
+    assertThat(begin(at(1, earlier), "").head()).contains("millrace-session-3=; Max-Age=0");
+    assertOnAllNodes(earlier, 401);
+  }
+
+  @Test
+  void tokensOfOneUser_keepTheirOwnGroups() {
+    List<String> denied = List.of("sales", "interns");
+    Answer first = paste(SALES);
+    Answer second = paste(denied);
+
+    assertOnAllNodes(first, 200);
+    assertOnAllNodes(second, 403);
+    assertOnAllNodes(first, 200);
+    assertThat(bearer(2, denied).get(ORDERS).status()).isEqualTo(403);
+    assertThat(bearer(2, SALES).get(ORDERS).status()).isEqualTo(200);
+  }
+
+  @Test
+  void olderNode_learnsOnlyOfSessionsWithoutGroups() throws Exception {
+    assertThat(askAsOlderNode(paste(List.of()))).containsEntry("principal", "User:ann");
+    assertThat(askAsOlderNode(paste(SALES))).isEmpty();
+  }
+
+  private static Map<String, String> askAsOlderNode(Answer login) throws Exception {
+    byte[] token = cookieOf(login).split("=", 2)[1].getBytes(StandardCharsets.UTF_8);
+    String id = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token));
+    try (var cluster = new ClusterAccess(nodes.context(2))) {
+      return NodeReports.ask(cluster.dialer(), 1, "session/CLIENT", id).join();
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE) // node 1 stays an older one
+  void sessionOfAnOlderNode_countsOnlyIfItCannotHaveLostGroups() {
+    Answer password = logInWithPassword(nodes.http(1));
+    Answer token = paste(List.of());
+
+    nodes
+        .context(1)
+        .reports()
+        .offer("session-v2/CLIENT", id -> CompletableFuture.completedFuture(Map.of()));
+
+    assertThat(at(2, password).get(ORDERS).status()).isEqualTo(200);
+    assertThat(at(2, token).get(ORDERS).status()).isEqualTo(401);
+  }
+}
