@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * so an idle disk needs no timer.
  */
 @Internal
+@SuppressWarnings("EnumOrdinal") // the ordinals only index an array in memory
 public final class DiskMeter {
 
   /** The classes of work. */
