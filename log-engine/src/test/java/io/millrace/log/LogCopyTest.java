@@ -91,7 +91,7 @@ class LogCopyTest {
   }
 
   @Test
-  void unfinishedCopy_isNotListed_andIsDeletedByARestart() {
+  void unfinishedCopy_isNotListed_andIsSetAsideByARestart() {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     String home = home();
     PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
@@ -105,6 +105,9 @@ class LogCopyTest {
     assertThat(logs.logs()).singleElement().matches(log -> log.logEndOffset() == 3);
     assertThat(home()).isEqualTo(home);
     assertThat(logs.directories()).allMatch(one -> one.copies().isEmpty());
+    assertThat(logs.setAsideLogs())
+        .singleElement()
+        .matches(log -> log.records() == 7 && log.expiry() != null);
     logs.createCopy(ID, other(), LogConfig.DEFAULT);
   }
 
@@ -128,7 +131,7 @@ class LogCopyTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void unfinishedCopy_isDeleted_evenIfACheckpointNamesIt(boolean cleanStop) {
+  void unfinishedCopy_isNotOpened_evenIfACheckpointNamesIt(boolean cleanStop) {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
     write(copy, 7);

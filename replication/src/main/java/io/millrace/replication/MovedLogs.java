@@ -147,8 +147,21 @@ final class MovedLogs {
       return keep(ExpiryRule.expiryOf(id.topicId(), -1, state));
     }
     return log.settleFormer(epoch -> ExpiryRule.expiryOf(id.topicId(), epoch, state))
-        .thenCompose(settled -> CommonPrefix.find(log, epoch -> askLeader(id, state, epoch)))
-        .thenCompose(common -> setAsideRest(moved, log, common, state));
+        .thenCompose(settled -> mayHaveSkippedRecords(log, state))
+        .thenCompose(
+            hasSkipped ->
+                hasSkipped
+                    ? keep(null)
+                    : CommonPrefix.find(log, epoch -> askLeader(id, state, epoch))
+                        .thenCompose(common -> setAsideRest(moved, log, common, state)));
+  }
+
+  /** Whether the leader's log starts after this one, and a loss may be the reason. */
+  private CompletableFuture<Boolean> mayHaveSkippedRecords(PartitionLog log, PartitionImage state) {
+    return log.logStartOffset() == log.logEndOffset() || ErasureGate.trustsLeadersStart(log, state)
+        ? CompletableFuture.completedFuture(false)
+        : askLeader(log.id(), state, -1)
+            .thenApply(start -> start.endOffset() > log.logStartOffset());
   }
 
   private CompletableFuture<EpochEnd> askLeader(
@@ -173,8 +186,7 @@ final class MovedLogs {
    */
   private CompletableFuture<Verdict> setAsideRest(
       Moved moved, PartitionLog log, CommonPrefix common, PartitionImage state) {
-    long from =
-        ErasureGate.trustsLeadersStart(log, state) ? common.firstUnaccounted() : common.end();
+    long from = common.firstUnaccounted();
     if (from >= log.logEndOffset()) {
       return CompletableFuture.completedFuture(Verdict.ERASE);
     }

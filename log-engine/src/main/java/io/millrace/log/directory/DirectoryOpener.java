@@ -187,8 +187,12 @@ final class DirectoryOpener {
           boolean isKnownLog = clean && checkpoint.containsKey(name);
           if (isErased(name)) {
             storage.deleteContents(name);
-          } else if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
+          } else if (isLeftover(name)) {
             storage.delete(name);
+          } else if (!isKnownLog && isUnfinishedCopy(name)) {
+            if (!new InterruptedCopy(storage, name).setAside(setAside)) {
+              storage.delete(name);
+            }
           } else if (looksLikePartition(name) && open(runtime, name)) {
             count.incrementAndGet();
             progress.logDone();

@@ -55,10 +55,8 @@ final class LogCatalog {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogCatalog.class);
 
-  /**
-   * A file in the directory of a copy. The next start deletes the directory if the file is there.
-   */
-  private static final String COPY = ".millrace-unfinished-copy";
+  /** A file in the directory of a copy. It tells the next start of an {@link InterruptedCopy}. */
+  static final String COPY = ".millrace-unfinished-copy";
 
   private final ConcurrentHashMap<String, SegmentedLog> logs = new ConcurrentHashMap<>();
 

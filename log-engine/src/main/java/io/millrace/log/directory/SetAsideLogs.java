@@ -257,6 +257,7 @@ final class SetAsideLogs {
       PartitionMetadata.replace(storage, log.directory(), id.topicId());
       // The note may only say that the log disagrees with its former leader. Reads find any damage.
       LogDamage.forget(storage, log.directory());
+      storage.delete(AtomicFile.join(log.directory(), LogCatalog.COPY));
     }
     storage.rename(log.directory(), id.directoryName());
     remove(log);

@@ -169,6 +169,9 @@ public final class TieredReads {
    */
   @Internal
   public @Nullable EpochEnd storedEndOfEpoch(int epoch) {
+    if (epoch < 0) {
+      return new EpochEnd(-1, tier.startOffset());
+    }
     EpochEnd local = log.endOffsetForEpoch(epoch);
     if (local.epoch() < 0 || local.endOffset() > log.logStartOffset()) {
       return local;

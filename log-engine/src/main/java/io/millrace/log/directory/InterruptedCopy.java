@@ -1,0 +1,68 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.SetAsideLog.Expiry;
+import io.millrace.log.SetAsideLog.Reason;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.segment.BatchScanner;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.DiskFullException;
+import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.LogStorage;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a start finds of an unfinished move between directories. The copy is not continued, but it
+ * is set aside as a precaution, because the same accident may have destroyed the original.
+ */
+record InterruptedCopy(LogStorage storage, String directory) {
+
+  private record End(long offset, int epoch) {}
+
+  /** Returns false if the copy has no records, or if only its removal can make room. */
+  boolean setAside(SetAsideLogs setAside) throws IOException {
+    TopicPartitionId id = PartitionMetadata.read(storage, directory);
+    List<Long> bases =
+        storage.list(directory).stream()
+            .map(name -> SegmentFiles.offsetOf(name, SegmentFiles.LOG))
+            .filter(base -> base >= 0)
+            .toList();
+    End end = new End(0, -1);
+    for (int i = bases.size() - 1; i >= 0 && end.epoch < 0; i--) {
+      end = endOf(bases.get(i));
+    }
+    if (id == null || end.epoch < 0) {
+      return false;
+    }
+    long start = bases.get(0);
+    try {
+      setAside.add(
+          directory,
+          OffsetsCheckpoint.Entry.startingAt(id, start),
+          end.offset,
+          Reason.SUPERSEDED,
+          new Expiry(id.topicId(), end.epoch),
+          CompletableFuture.completedFuture(null));
+      return true;
+    } catch (DiskFullException e) {
+      return false;
+    }
+  }
+
+  /** The end of the readable batches of a segment; epoch -1 if there is none. */
+  private End endOf(long base) throws IOException {
+    String path = AtomicFile.join(directory, SegmentFiles.name(base, SegmentFiles.LOG));
+    End end = new End(base, -1);
+    try (LogFile file = storage.open(path, false)) {
+      BatchScanner batches = new BatchScanner(file, 0, file.size());
+      while (batches.step() == BatchScanner.Step.BATCH) {
+        end = new End(batches.lastOffset() + 1, batches.leaderEpoch());
+      }
+    }
+    return end;
+  }
+}
