@@ -8,6 +8,8 @@ import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -71,6 +73,31 @@ final class ReplayTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 0, 1300000", "true, 3000000, 3100000"})
+  void batchAboveTheLimit_isLoadedOnlyIfTheResponseCanTakeIt(
+      boolean minOneBatch, long leastBytes, long mostBytes) {
+    long offset = fixture.log.logEndOffset();
+    fixture.log.appendAsFollower(largeCopyAt(offset));
+    fixture.stopAndReopen();
+    accesses.clear();
+
+    fixture.log.loadForFetch(offset, FETCH_BYTES, minOneBatch, false).join();
+
+    Access load = accesses.get(0);
+    assertThat(load.kind()).isEqualTo("load");
+    assertThat(load.to() - load.from()).isBetween(leastBytes, mostBytes);
+  }
+
+  /** A follower takes a batch of any size. */
+  private static MemoryRecords largeCopyAt(long offset) {
+    MemoryRecords records = Batches.of(0, "x".repeat(3_000_000));
+    RecordBatch batch = records.batches().iterator().next();
+    batch.setBaseOffset(offset);
+    batch.setPartitionLeaderEpoch(LogFixture.EPOCH);
+    return records;
+  }
+
   @Test
   void withoutPacing_theKernelReadsAhead() {
     pacesReads = false;
@@ -129,16 +156,18 @@ final class ReplayTest {
   }
 
   @Test
-  void failedFlushOfAPiece_losesNoAcknowledgedRecord() {
+  void failedFlushOfAPiece_takesTheLogOffline_andLosesNoAcknowledgedRecord() {
     fetch(0).asRecords().release();
     fixture.storage = fixture.disk;
     failsFlushes = true;
-    produce(60);
+    for (int i = 0; i < 60 && count("force") == 0; i++) {
+      fixture.append(BATCH);
+    }
+    assertThat(fixture.log.isOffline()).isTrue();
     long acknowledged = fixture.log.durableEndOffset();
 
     fixture.crashAndReopen();
 
-    assertThat(count("force")).isPositive();
     assertThat(acknowledged).isGreaterThan(OLD_BATCHES + 16);
     assertThat(fixture.values()).hasSizeGreaterThanOrEqualTo((int) acknowledged);
   }

@@ -4,6 +4,7 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.WriteBehindFile;
 import java.io.IOException;
 import java.util.HashSet;
@@ -156,7 +157,7 @@ final class WriteBehind {
     try {
       file.writePending();
       if (flushes) {
-        file.force(); // if this fails, so does the flush that would empty the journal
+        flushPiece(log, file);
       }
     } catch (IOException e) {
       // Retry on the append loop, which reports the failure, unless the log was deleted or
@@ -164,6 +165,25 @@ final class WriteBehind {
       appendLoop.tryExecute(() -> writeHere(log));
     } finally {
       leftQueue(file);
+    }
+  }
+
+  /**
+   * If this report of a failure is lost or too late, the next flush of the file fails too, so the
+   * journal keeps the records.
+   */
+  private void flushPiece(SegmentedLog log, WriteBehindFile file) {
+    try {
+      file.force();
+    } catch (TooManyOpenFilesException e) {
+      // No flush was attempted, and the piece goes with the next one.
+    } catch (IOException e) {
+      appendLoop.tryExecute(
+          () -> {
+            if (log.isServing() && file.equals(log.unwrittenFile())) { // else it may be closed
+              failure.accept(e);
+            }
+          });
     }
   }
 

@@ -27,6 +27,9 @@ final class LogReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
+  /** A batch usually begins within this distance of its index entry, however large the batch is. */
+  private static final int MAX_SCAN_BYTES = 1 << 20;
+
   private record LargeBatch(long offset, int bytes, Object segmentsVersion) {}
 
   private final LogState state;
@@ -201,7 +204,7 @@ final class LogReader {
    * On a reader of the directory. Batches that are not in the page cache are read to check them.
    */
   private LogRead loadNow(long fromOffset, int maxBytes, boolean minOneBatch) {
-    loadPages(fromOffset, maxBytes);
+    loadPages(fromOffset, maxBytes, minOneBatch);
     LogRead read = fromFiles(fromOffset, maxBytes, state.offsets.logEndAcquire(), minOneBatch);
     read.asRecords().release();
     if (read instanceof LogRead.Data data) {
@@ -218,7 +221,7 @@ final class LogReader {
   }
 
   /** Comes before any read of the segment, because even one header starts the read-ahead. */
-  private void loadPages(long fromOffset, int maxBytes) {
+  private void loadPages(long fromOffset, int maxBytes, boolean minOneBatch) {
     Segment segment = state.segments.floor(fromOffset);
     if (segment == null) {
       return;
@@ -226,8 +229,9 @@ final class LogReader {
     try {
       Segment.Span first = segment.spanAround(fromOffset);
       long from = first.from();
-      long to = first.to() + maxBytes + Segment.CHECK_MARGIN_BYTES;
-      int length = (int) (Math.min(to, segment.endPosition()) - from);
+      long withinLimit = Math.min(first.to(), from + MAX_SCAN_BYTES) + maxBytes;
+      long to = minOneBatch ? Math.max(withinLimit, first.to()) : withinLimit;
+      int length = (int) (Math.min(to + Segment.CHECK_MARGIN_BYTES, segment.endPosition()) - from);
       if (length > 0 && !segment.file().isCached(from, length)) {
         state.recent.forgetBefore(segment.nextOffset()); // the load hides that pages were missing
         host.loadFromDisk(segment.file(), from, length);
