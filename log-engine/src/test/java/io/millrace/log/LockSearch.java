@@ -41,7 +41,7 @@ import org.objectweb.asm.tree.MethodNode;
  *
  * <p>Methods are named {@code SimpleClassName.method}, which includes their overloads.
  */
-final class LockSearch {
+public final class LockSearch {
 
   private static final Pattern WAITING_CALL =
       Pattern.compile(
@@ -82,7 +82,7 @@ final class LockSearch {
    * @param locks each with the calls that lead to it
    * @param reached the names of the methods on the paths, including those where the search stopped
    */
-  record Result(List<String> locks, Set<String> reached) {}
+  public record Result(List<String> locks, Set<String> reached) {}
 
   private final Map<String, ClassNode> classes = new TreeMap<>();
   private final Map<String, List<ClassNode>> subtypes = new HashMap<>();
@@ -91,7 +91,7 @@ final class LockSearch {
   private final Set<String> fieldsThatLockForChanges = new HashSet<>();
 
   /** Reads the directories or jars that these classes come from. */
-  LockSearch(Class<?>... modules) throws IOException, URISyntaxException {
+  public LockSearch(Class<?>... modules) throws IOException, URISyntaxException {
     for (Class<?> module : modules) {
       Path root = Path.of(module.getProtectionDomain().getCodeSource().getLocation().toURI());
       if (Files.isDirectory(root)) {
@@ -155,7 +155,7 @@ final class LockSearch {
    *
    * @param stops methods that are not entered
    */
-  Result search(Collection<String> starts, Collection<String> stops) {
+  public Result search(Collection<String> starts, Collection<String> stops) {
     Map<Method, String> paths = new HashMap<>();
     Queue<Method> open = new ArrayDeque<>();
     for (ClassNode type : classes.values()) {

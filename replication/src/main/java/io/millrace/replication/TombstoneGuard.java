@@ -2,7 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.log.PartitionLog;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +18,9 @@ final class TombstoneGuard {
   private record Fetcher(long brokerEpoch, int leaderEpoch) {}
 
   /** The followers that were empty and have copied only from this replica since. */
-  private final Map<Integer, Fetcher> copying = new ConcurrentHashMap<>();
+  private final Map<Integer, Fetcher> copying = new ConcurrentSkipListMap<>();
 
-  private final Map<Integer, Fetcher> warnedOf = new ConcurrentHashMap<>();
+  private final Map<Integer, Fetcher> warnedOf = new ConcurrentSkipListMap<>();
 
   /** Takes over from the guard of a stopped replica with the same records. */
   void continueFrom(TombstoneGuard stopped) {
