@@ -34,6 +34,7 @@ import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.acl.ResourceType;
+import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.CreateDelegationTokenRequest;
@@ -44,6 +45,9 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
+import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
@@ -151,6 +155,32 @@ class AclsTest {
       assertThat(errorsOf(answer)).containsOnly(REFUSED);
       assertThat(answer.toString()).doesNotContain(HIDDEN);
     }
+  }
+
+  /** A coordinator can assign a topic before the connection for metadata has the permission. */
+  @Test
+  void topicById_isLeftOutForKafkasJavaClient_whoseConsumerWouldHang() {
+    broker.grant(topic(DESCRIBE));
+    var request =
+        MetadataRequest.builder()
+            .topics(
+                Stream.of(broker.id(HIDDEN), broker.id(TOPIC), new Uuid(7, 7))
+                    .map(id -> new MetadataRequestTopic(id, ""))
+                    .toList())
+            .build();
+    Connection client = broker.connect("alice", "test");
+    var greeting =
+        ApiVersionsRequest.builder()
+            .clientSoftwareName("apache-kafka-java")
+            .clientSoftwareVersion("4.4.0")
+            .build();
+    TestNodes.await(client.send(greeting, Duration.ofMinutes(1)));
+
+    var answer =
+        TestNodes.await(client.send(request, MetadataResponse.class, Duration.ofMinutes(1)));
+
+    assertThat(answer.topics()).extracting(one -> one.name()).containsExactly(TOPIC);
+    assertThat(errorsOf(broker.send(request))).contains(REFUSED, ErrorCode.UNKNOWN_TOPIC_ID);
   }
 
   @Test

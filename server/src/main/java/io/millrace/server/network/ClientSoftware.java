@@ -101,6 +101,16 @@ public enum ClientSoftware {
     return this == MILLRACE;
   }
 
+  /**
+   * Whether a Metadata response may report an error for a topic id. Such an entry has no name, and
+   * makes Apache's consumer stop updating its metadata for good. Without the entry, that consumer
+   * asks again, and Apache's admin client reports an unknown id, as it does for any such error.
+   */
+  @Internal
+  public boolean toleratesTopicsWithoutName() {
+    return this != APACHE_JAVA;
+  }
+
   /** kafkajs abandons its producer if the coordinator of its transaction is not ready. */
   public boolean retriesTransactionRequests() {
     return this != UNNAMED;

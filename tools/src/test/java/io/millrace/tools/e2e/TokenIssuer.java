@@ -19,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** An OAuth server with one client, {@code app}. */
 final class TokenIssuer implements AutoCloseable {
@@ -26,6 +28,7 @@ final class TokenIssuer implements AutoCloseable {
 
   private final HttpServer server;
   private volatile ECKey key = newKey("first");
+  private final Map<String, Object> claimsOfClient = new ConcurrentHashMap<>();
 
   TokenIssuer() throws IOException {
     server = HttpServer.create(new InetSocketAddress("localhost", 0), 0);
@@ -36,8 +39,9 @@ final class TokenIssuer implements AutoCloseable {
         "/token",
         call -> {
           if (expected.equals(call.getRequestHeaders().getFirst("Authorization"))) {
-            answer(
-                call, 200, "{\"access_token\": \"" + sign(claims()) + "\", \"expires_in\": 600}");
+            JWTClaimsSet.Builder claims = claims();
+            claimsOfClient.forEach(claims::claim);
+            answer(call, 200, "{\"access_token\": \"" + sign(claims) + "\", \"expires_in\": 600}");
           } else {
             answer(call, 401, "{}");
           }
@@ -47,6 +51,11 @@ final class TokenIssuer implements AutoCloseable {
 
   String url(String path) {
     return "http://localhost:" + server.getAddress().getPort() + path;
+  }
+
+  /** Adds a claim to the tokens that the client gets from now on. */
+  void addClaim(String name, Object value) {
+    claimsOfClient.put(name, value);
   }
 
   /** The claims of a valid token. */

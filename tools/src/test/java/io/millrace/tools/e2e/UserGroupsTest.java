@@ -31,11 +31,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.login.AppConfigurationEntry;
-import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
@@ -58,6 +56,7 @@ class UserGroupsTest {
   private static final String ALLOW = "acls add --topic orders --operation All --user-group shop";
   private static final String DENY =
       "acls add --topic orders --operation All --deny --user-group guests";
+  private static final String DENIED = "(?si).*(permission|authoriz).*";
   private static final Duration POLL = Duration.ofMillis(100);
 
   @TempDir static Path directory;
@@ -71,11 +70,20 @@ class UserGroupsTest {
     issuer = new TokenIssuer();
     List<Integer> ports = FreePorts.find(2);
     address = "localhost:" + ports.get(0);
+    node = new CommandNode(directory, settings(ports));
+    for (String topic : List.of("orders", "offers")) {
+      get(node.admin().createTopic(NewTopic.of(topic, 1, 1)));
+    }
+    Await.awaitTrue(() -> get(node.admin().describeCaller()).usesGroups());
+  }
+
+  /** The first port takes logins, and the second is the controller's. */
+  private static Map<String, String> settings(List<Integer> ports) {
     Map<String, String> settings = new HashMap<>();
     settings.put(
         "listeners",
-        "PLAINTEXT://localhost:0,LOGIN://%s,CONTROLLER://localhost:%d"
-            .formatted(address, ports.get(1)));
+        "PLAINTEXT://localhost:0,LOGIN://localhost:%d,CONTROLLER://localhost:%d"
+            .formatted(ports.get(0), ports.get(1)));
     settings.put("controller.quorum.voters", "1@localhost:" + ports.get(1));
     settings.put("listener.security.protocol.map", "LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
     settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER");
@@ -91,11 +99,7 @@ class UserGroupsTest {
     settings.put("group.consumer.heartbeat.interval.ms", "200");
     settings.put("http.listener", "localhost:0");
     settings.put("schema.registry.listener", "localhost:0");
-    node = new CommandNode(directory, settings);
-    for (String topic : List.of("orders", "offers")) {
-      get(node.admin().createTopic(NewTopic.of(topic, 1, 1)));
-    }
-    Await.awaitTrue(() -> get(node.admin().describeCaller()).usesGroups());
+    return settings;
   }
 
   @AfterAll
@@ -202,6 +206,45 @@ class UserGroupsTest {
   }
 
   @Test
+  void link_hasTheGroupsOfItsLogin_andCopiesTheirDenials(@TempDir Path home) throws Exception {
+    ok("acls add --cluster --operation All --user-group ops");
+    ok("acls add --cluster --operation All --deny --user-group guests");
+    ok("acls add --topic offers --operation All --user app");
+    ok("acls add --topic offers --operation All --deny --user-group ops");
+    issuer.addClaim("realm", Map.of("roles", List.of("shop", "ops")));
+    var source =
+        new HashMap<>(
+            client("OAUTHBEARER", "sasl.oauthbearer.token.endpoint.url", issuer.url("/token")));
+    source.put("sasl.oauthbearer.client.credentials.client.id", "app");
+    source.put("sasl.oauthbearer.client.credentials.client.secret", TokenIssuer.CLIENT_SECRET);
+    List<Integer> ports = FreePorts.find(2);
+    String there = "localhost:" + ports.get(0);
+
+    try (var standby = new CommandNode(home, settings(ports))) {
+      Ended created =
+          standby.run(
+              "link create main --no-groups --copy-acls --from "
+                  + address
+                  + " --source-config "
+                  + fileOf(source));
+      assertThat(created.code()).as(created.err()).isZero();
+
+      Set<Acl> acls = Set.copyOf(get(node.admin().describeAcls(AclFilter.ALL)));
+      Await.eventually(
+          () -> {
+            assertThat(get(standby.admin().describeAcls(AclFilter.ALL))).hasSameElementsAs(acls);
+            assertThat(standby.run("topics list").out()).contains("orders");
+          });
+      assertThat(standby.run("topics list").out()).doesNotContain("offers");
+      assertThat(runAt(there, List.of("shop"), "topics describe orders").code()).isZero();
+      assertThat(runAt(there, List.of("shop", "guests"), "topics describe orders").err())
+          .matches(DENIED);
+      assertThat(runAt(there, List.of("ops", "guests"), "link pause main").err()).matches(DENIED);
+      assertThat(runAt(there, List.of("ops"), "link pause main").code()).isZero();
+    }
+  }
+
+  @Test
   void explain_namesTheDecidingGroup() {
     String explain = "acls explain --topic orders --operation Read ";
 
@@ -220,9 +263,7 @@ class UserGroupsTest {
     String ofOps = "acls:\n- {userGroup: ops, cluster: true, allow: [All]}\n";
     Path file = Files.writeString(directory.resolve("cluster.yaml"), ofOps);
     assertThat(ok("apply " + file).out()).contains("Group:ops").doesNotContain("warning");
-    StringBuilder settings = new StringBuilder();
-    login("ops").forEach((key, value) -> settings.append(key + "=" + value + "\n"));
-    Path member = Files.writeString(directory.resolve("ops.properties"), settings);
+    Path member = fileOf(login("ops"));
 
     Files.writeString(file, "acls: []\n");
     Ended pruned =
@@ -250,6 +291,19 @@ class UserGroupsTest {
     return ended;
   }
 
+  private static Path fileOf(Map<String, Object> client) throws IOException {
+    StringBuilder settings = new StringBuilder();
+    client.forEach((key, value) -> settings.append(key + "=" + value + "\n"));
+    return Files.writeString(Files.createTempFile(directory, "client", ".properties"), settings);
+  }
+
+  private static Ended runAt(String server, List<String> groups, String command)
+      throws IOException {
+    Path login = fileOf(login(groups.toArray(String[]::new)));
+    return CommandNode.execute(
+        List.of("%s -b %s --command-config %s".formatted(command, server, login).split(" ", -1)));
+  }
+
   private static void send(Map<String, Object> client) {
     try (var producer = Producer.builder().properties(client).build()) {
       get(producer.send(ProducerRecord.of("orders", new byte[1])));
@@ -257,7 +311,7 @@ class UserGroupsTest {
   }
 
   private static void assertDenied(Map<String, Object> client) {
-    assertThatThrownBy(() -> send(client)).hasMessageMatching("(?si).*(permission|authoriz).*");
+    assertThatThrownBy(() -> send(client)).hasMessageMatching(DENIED);
   }
 
   private static int post(Map.Entry<String, String> urlAndBody, List<?> groups) throws Exception {
@@ -316,27 +370,14 @@ class UserGroupsTest {
     return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
-  /**
-   * Asks the coordinator. Kafka's client cannot learn the name of a new topic if its connection for
-   * metadata is the last to get the new groups: a refusal by topic id stops its metadata updates.
-   */
   private static void awaitAssignment(KafkaConsumer<String, String> consumer, String... topics) {
-    try (var kafka = AdminClient.create(Map.of("bootstrap.servers", node.bootstrap()))) {
-      Await.eventually(
-          Duration.ofMinutes(1),
-          ExecutionException.class, // until the group exists
-          () -> {
-            consumer.poll(POLL);
-            var groups = kafka.describeConsumerGroups(List.of("readers")).all().get().values();
-            assertThat(
-                    groups.stream()
-                        .flatMap(group -> group.members().stream())
-                        .flatMap(member -> member.targetAssignment().stream())
-                        .flatMap(target -> target.topicPartitions().stream()))
-                .extracting(TopicPartition::topic)
-                .containsExactlyInAnyOrder(topics);
-          });
-    }
+    Await.eventually(
+        () -> {
+          consumer.poll(POLL);
+          assertThat(consumer.assignment())
+              .extracting(TopicPartition::topic)
+              .containsExactlyInAnyOrder(topics);
+        });
   }
 
   /** Makes Kafka's client fetch a new token twice a second. */

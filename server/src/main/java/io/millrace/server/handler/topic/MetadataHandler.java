@@ -149,6 +149,9 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
         answers.add(wanted(context, view, one, withOperations, creationFailures));
       }
     }
+    if (!context.peer().software().toleratesTopicsWithoutName()) {
+      answers.removeIf(answer -> answer.name() == null);
+    }
     return answers;
   }
 
