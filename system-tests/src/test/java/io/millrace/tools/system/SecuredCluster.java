@@ -69,7 +69,7 @@ final class SecuredCluster implements AutoCloseable {
     this.directory = directory;
     this.trustStore =
         Files.writeString(directory.resolve("ca.pem"), authority.root().certificatePem());
-    Files.writeString(directory.resolve("keys.json"), new JWKSet(issuerKey).toString());
+    Files.writeString(directory.resolve("keys.json"), publicKeys());
     Map<String, Object> login =
         withScram(
             "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"admin\" password=\"%s\";"
@@ -173,14 +173,20 @@ final class SecuredCluster implements AutoCloseable {
         List.of((command + " --command-config " + adminFile).split(" ", -1)));
   }
 
-  /** A token of the cluster's issuer, with further claims. */
+  /** A token of the cluster's issuer, with further or other claims. */
   String token(String user, Map<String, ?> more) throws JOSEException, ParseException {
-    Map<String, Object> claims = new HashMap<>(more);
-    claims.putAll(Map.of("iss", "issuer", "aud", "millrace", "sub", user));
+    Map<String, Object> claims =
+        new HashMap<>(Map.of("iss", "issuer", "aud", "millrace", "sub", user));
+    claims.putAll(more);
     claims.put("exp", Instant.now().plus(Duration.ofHours(1)).getEpochSecond());
     var token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), JWTClaimsSet.parse(claims));
     token.sign(new ECDSASigner(issuerKey));
     return token.serialize();
+  }
+
+  /** The issuer's key set, as JSON. */
+  String publicKeys() {
+    return new JWKSet(issuerKey).toString();
   }
 
   /** The settings of a Millrace client that logs in with this token. */
@@ -209,6 +215,13 @@ final class SecuredCluster implements AutoCloseable {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(json))
             .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  /** Follows no redirect. */
+  HttpResponse<String> get(URI url, String cookie) throws IOException, InterruptedException {
+    return http.send(
+        HttpRequest.newBuilder(url).header("Cookie", cookie).build(),
         HttpResponse.BodyHandlers.ofString());
   }
 

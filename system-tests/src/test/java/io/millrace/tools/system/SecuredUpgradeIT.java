@@ -40,8 +40,11 @@ class SecuredUpgradeIT {
   @Test
   void features_workAfterARollingUpgrade_andAreSafeDuringIt(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
-    try (var cluster = new SecuredCluster(BrokerKind.PREVIOUS_RELEASE, directory)) {
-      List<Steps> features = List.of(new UserGroupSteps(cluster, directory));
+    try (var cluster = new SecuredCluster(BrokerKind.PREVIOUS_RELEASE, directory);
+        var signOn = new SingleSignOnSteps(cluster)) {
+      List<Steps> features =
+          List.of(
+              new UserGroupSteps(cluster, directory), signOn, new SchemaValidationSteps(cluster));
       cluster.awaitHealthy();
       for (Steps feature : features) {
         feature.beforeUpgrade();

@@ -1,0 +1,87 @@
+package io.millrace.tools.system;
+
+import static io.millrace.tools.CommandNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.testing.Await;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/**
+ * Schema validation in a rolling upgrade. The topic has one partition on each broker, so that each
+ * broker's decision can be seen.
+ */
+final class SchemaValidationSteps implements SecuredUpgradeIT.Steps {
+  private static final String TOPIC = "payments";
+  private static final String KEY = "confluent.value.schema.validation";
+  private static final int INVENTED_ID = 999_999;
+
+  private final SecuredCluster cluster;
+  private final String admin;
+  private int oldId;
+
+  SchemaValidationSteps(SecuredCluster cluster) throws Exception {
+    this.cluster = cluster;
+    this.admin = cluster.token("admin", Map.of());
+  }
+
+  @Override
+  public void beforeUpgrade() throws Exception {
+    var replicas = Map.of(0, List.of(1), 1, List.of(2), 2, List.of(3));
+    cluster.admin().createTopics(List.of(new NewTopic(TOPIC, replicas))).all().get();
+    oldId = register(1, "int");
+  }
+
+  /** A new broker knows the config, so the refusal must come from the controller, old or new. */
+  @Override
+  public void duringUpgrade(int upgraded) throws Exception {
+    String topic = "{\"name\":\"early\",\"configs\":{\"" + KEY + "\":\"true\"}}";
+    assertThat(cluster.post(cluster.console(upgraded, "/api/v1/topics"), admin, topic).body())
+        .containsAnyOf("every node must support schema validation", "unknown topic config");
+    assertThat(cluster.admin().listTopics().names().get()).doesNotContain("early");
+  }
+
+  @Override
+  public void afterUpgrade() throws Exception {
+    Await.eventually(
+        () ->
+            assertThat(cluster.run("topics alter payments --config " + KEY + "=true").code())
+                .isZero());
+    assertThat(cluster.run("cluster features").out())
+        .containsPattern("millrace.schema.validation +1 ");
+    try (var producer = Producer.builder().properties(cluster.withToken(admin)).build()) {
+      for (int id : SecuredCluster.IDS) {
+        Await.eventually( // until the broker has the config
+            () ->
+                assertThatThrownBy(() -> get(producer.send(recordFor(id, INVENTED_ID))))
+                    .hasMessageContaining("not registered under subject 'payments-value'"));
+      }
+      int newId = register(2, "long");
+      for (int id : SecuredCluster.IDS) {
+        get(producer.send(recordFor(id, newId)));
+        get(producer.send(recordFor(id, oldId)));
+      }
+    }
+  }
+
+  private int register(int node, String type) throws Exception {
+    var answer =
+        cluster.post(
+            cluster.registry(node, "/subjects/payments-value/versions"),
+            admin,
+            JSONObjectUtils.toJSONString(Map.of("schema", '"' + type + '"')));
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return JSONObjectUtils.getInt(JSONObjectUtils.parse(answer.body()), "id");
+  }
+
+  private static ProducerRecord<byte[], byte[]> recordFor(int broker, int schemaId) {
+    byte[] value = ByteBuffer.allocate(6).putInt(1, schemaId).array();
+    return ProducerRecord.of(TOPIC, new byte[1], value).withPartition(broker - 1);
+  }
+}
