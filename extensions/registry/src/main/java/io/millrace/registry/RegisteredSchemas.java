@@ -88,7 +88,7 @@ final class RegisteredSchemas implements SchemaIndex, AutoCloseable {
     if (thread.isShutdown()) {
       return CompletableFuture.failedFuture(stopping());
     }
-    if (follower.isOutdated()) { // the read of every second ends that
+    if (follower.isOutdated()) { // until one of the periodic reads succeeds
       return CompletableFuture.failedFuture(
           Refusal.UNAVAILABLE.because("the schema registry cannot read its topic"));
     }

@@ -63,7 +63,7 @@ public final class GroupsFeature {
         });
   }
 
-  /** Earlier releases and links store such ACLs, and their authors may be long gone. */
+  /** Earlier releases stored ACLs for groups without effect, so the operator may not expect any. */
   private void reportEarlierAcls() {
     List<Acl> acls = aclsIn(metadata.image());
     if (!acls.isEmpty()) {

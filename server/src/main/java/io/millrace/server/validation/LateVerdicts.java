@@ -53,7 +53,7 @@ final class LateVerdicts {
       Snapshot snapshot, Map<List<Suspect>, Integer> kinds, SchemaIndex index) {
     boolean mustParse = false;
     for (List<Suspect> suspects : kinds.keySet()) {
-      for (Suspect suspect : suspects) { // all of them, because the question starts the parsing
+      for (Suspect suspect : suspects) { // no early exit: a lookup starts the schema's parsing
         mustParse |= suspect.verdictOf(snapshot) == Verdict.UNPARSED;
       }
     }

@@ -66,7 +66,7 @@ final class SingleSignOn {
     context.health().add("its identity provider", this::checkProvider);
   }
 
-  /** On the host of the callback, which needs the cookie that the beginning sets. */
+  /** Has the callback's host, because the callback needs the cookie that {@link #begin} sets. */
   String loginUrl() {
     return config.console() + OidcConfig.LOGIN_PATH;
   }
