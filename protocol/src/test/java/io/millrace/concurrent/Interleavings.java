@@ -23,6 +23,9 @@ public final class Interleavings {
   static final int EFFORT = Integer.getInteger("millrace.effort", 1);
   private static final int NIGHTLY_SEEDS = 240;
 
+  /** Even the smallest race has more interleavings, if Lincheck can follow its actors. */
+  private static final int MIN_INTERLEAVINGS = 6;
+
   /** Objects are stored here so that Lincheck sees them escape to other threads. */
   @SuppressWarnings("unused") // written for Lincheck, never read
   private static volatile @Nullable Object escaped;
@@ -65,11 +68,16 @@ public final class Interleavings {
    * the same races under jcstress. So pass the constructor of a class that is nested in the test.
    */
   public static void exploreRace(int invocations, Callable<TwoActors> newRace) {
-    explore(invocations, new RaceProgram(newRace));
+    RaceProgram program = new RaceProgram(newRace);
+    explore(invocations, program);
+    check(
+        program.runs > Math.min(MIN_INTERLEAVINGS, scaled(invocations)),
+        "Lincheck ended after " + program.runs + " runs; does the race use a channel of java.nio?");
   }
 
   private static final class RaceProgram implements Runnable {
     private final Callable<TwoActors> newRace;
+    private int runs;
 
     /**
      * Lincheck instruments only the classes that it finds in the fields of the program, or that it
@@ -86,6 +94,7 @@ public final class Interleavings {
     @Override
     public void run() {
       try {
+        runs++;
         TwoActors race = shared(newRace.call());
         sample = race;
         inParallel(unchecked(race::first), unchecked(race::second));

@@ -7,9 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the file again, so a response that waits for a slow client holds no descriptor. It supports only
  * positional I/O.
  *
- * <p>Thread-safe. Everything that decides whether the descriptor may be closed is in one immutable
- * {@link State}, which changes only by compare-and-set. So an eviction sees every call and every
- * write that came before it, and a later call sees the eviction. Only a flush takes a lock.
+ * <p>Thread-safe. Only a flush takes a lock.
  */
 final class CachedChannel extends FileChannel {
 
@@ -27,48 +23,8 @@ final class CachedChannel extends FileChannel {
     T on(FileChannel descriptor) throws IOException;
   }
 
-  /**
-   * The descriptor, and the reasons to keep it open.
-   *
-   * @param calls how many calls are using the descriptor
-   * @param writes how many writes have ended
-   * @param flushedWrites how many of them the last flush included; -1 before the first flush
-   */
-  private record State(
-      @Nullable FileChannel descriptor,
-      int calls,
-      long writes,
-      long flushedWrites,
-      boolean deleted) {
-
-    boolean isUnflushed() {
-      return descriptor != null && !deleted && writes > Math.max(0, flushedWrites);
-    }
-
-    State with(@Nullable FileChannel other) {
-      return new State(other, calls, writes, flushedWrites, deleted);
-    }
-
-    State plusCalls(int change) {
-      return new State(descriptor, calls + change, writes, flushedWrites, deleted);
-    }
-
-    State afterWrite() {
-      return new State(descriptor, calls - 1, writes + 1, flushedWrites, deleted);
-    }
-
-    State flushedUpTo(long included) {
-      return new State(descriptor, calls, writes, included, deleted);
-    }
-
-    State asDeleted() {
-      return new State(descriptor, calls, writes, flushedWrites, true);
-    }
-  }
-
   private final FileCache cache;
-  private final AtomicReference<State> state =
-      new AtomicReference<>(new State(null, 0, 0, -1, false));
+  final CachedDescriptor<FileChannel> descriptor;
   private final Object flushLock = new Object();
 
   /** Null if the file was deleted or replaced. Written by {@link FileNames}. */
@@ -80,44 +36,22 @@ final class CachedChannel extends FileChannel {
   /** Only a hint for the choice of a file to close or flush, so a lost update does no harm. */
   private volatile boolean recentlyUsed;
 
-  CachedChannel(FileCache cache) {
+  CachedChannel(FileCache cache, AtomicInteger unflushedFiles) {
     this.cache = cache;
-  }
-
-  private State state() {
-    return Objects.requireNonNull(state.get());
-  }
-
-  /** Changes the state, and returns the former one. */
-  private State update(UnaryOperator<State> change) {
-    while (true) {
-      State before = state();
-      State after = change.apply(before);
-      if (state.compareAndSet(before, after)) {
-        if (before.isUnflushed() != after.isUnflushed()) {
-          cache.countUnflushed(after.isUnflushed() ? 1 : -1);
-        }
-        return before;
-      }
-    }
+    this.descriptor = new CachedDescriptor<>(unflushedFiles);
   }
 
   /** The descriptor, which stays open until {@link #release}; null if there is none. */
   @Nullable FileChannel tryAcquire() {
-    FileChannel open = update(now -> now.descriptor == null ? now : now.plusCalls(1)).descriptor;
+    FileChannel open = descriptor.tryAcquire();
     if (open != null && !recentlyUsed) {
       recentlyUsed = true;
     }
     return open;
   }
 
-  /** Sets the descriptor, and acquires it. */
-  void attach(FileChannel opened) {
-    update(now -> now.with(opened).plusCalls(1));
-  }
-
   void release() {
-    update(now -> now.plusCalls(-1));
+    descriptor.release();
   }
 
   /** Whether the file was used since the last call of this method. */
@@ -125,28 +59,6 @@ final class CachedChannel extends FileChannel {
     boolean used = recentlyUsed;
     recentlyUsed = false;
     return used;
-  }
-
-  /** Gives up the descriptor, unless a call is using it or a write is not flushed. */
-  @Nullable FileChannel detachIfIdle() {
-    State now = state();
-    return now.calls == 0 && !now.isUnflushed() && state.compareAndSet(now, now.with(null))
-        ? now.descriptor
-        : null;
-  }
-
-  @Nullable FileChannel detach() {
-    return update(now -> now.with(null)).descriptor;
-  }
-
-  /** Notes that the file is gone, so its writes need no flush. */
-  void markDeleted() {
-    update(State::asDeleted);
-  }
-
-  /** Whether the file has to keep its descriptor until a flush. */
-  boolean isUnflushed() {
-    return state().isUnflushed();
   }
 
   private FileChannel acquire() throws IOException {
@@ -169,9 +81,7 @@ final class CachedChannel extends FileChannel {
     try {
       result = call.on(open);
     } finally {
-      // Count the write after it ends, because a flush that began during the write may not include
-      // it.
-      update(State::afterWrite);
+      descriptor.releaseAfterWrite();
     }
     cache.limitUnflushed();
     return result;
@@ -206,11 +116,7 @@ final class CachedChannel extends FileChannel {
    */
   @Override
   public void force(boolean metaData) throws IOException {
-    State now = state();
-    if (failedFlush == null
-        && isOpen()
-        && now.descriptor == null
-        && now.flushedWrites == now.writes) {
+    if (failedFlush == null && isOpen() && descriptor.isDetachedAfterFlush()) {
       return;
     }
     // Acquire before taking the flush lock, because this may take the path lock.
@@ -228,14 +134,14 @@ final class CachedChannel extends FileChannel {
     if (failedFlush != null) {
       throw failedFlush;
     }
-    long included = state().writes;
+    long included = descriptor.endedWrites();
     try {
       open.force(metaData);
     } catch (IOException e) {
       failedFlush = e;
       throw e;
     }
-    update(now -> now.flushedUpTo(included));
+    descriptor.flushed(included);
   }
 
   @Override

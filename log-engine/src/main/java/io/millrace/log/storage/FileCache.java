@@ -67,7 +67,7 @@ final class FileCache {
   }
 
   FileChannel open(String path, boolean create) throws IOException {
-    CachedChannel file = new CachedChannel(this);
+    CachedChannel file = new CachedChannel(this, unflushed);
     synchronized (names.lockOf(path)) {
       add(file, source.open(path, create));
       names.set(file, path);
@@ -132,7 +132,7 @@ final class FileCache {
    */
   private synchronized @Nullable CachedChannel keepDeleted(CachedChannel file) {
     if (live.remove(file)) {
-      file.markDeleted();
+      file.descriptor.markDeleted();
       deleted.add(file);
     }
     return deleted.size() > maxDeleted() ? removeFirst(deleted) : null;
@@ -191,7 +191,7 @@ final class FileCache {
     if (closed || !file.isOpen()) {
       return false;
     }
-    file.attach(descriptor);
+    file.descriptor.attach(descriptor);
     live.add(file);
     return true;
   }
@@ -215,7 +215,9 @@ final class FileCache {
     for (int left = 2 * live.size(); left > 0; left--) {
       CachedChannel file = removeFirst(live);
       FileChannel descriptor =
-          file.isUnflushed() || file.takeRecentUse() ? null : file.detachIfIdle();
+          file.descriptor.isUnflushed() || file.takeRecentUse()
+              ? null
+              : file.descriptor.detachIfIdle();
       if (descriptor != null) {
         return descriptor;
       }
@@ -232,15 +234,11 @@ final class FileCache {
     for (int step = 0; step < 2 * live.size(); step++) {
       CachedChannel file = removeFirst(live);
       live.add(file);
-      if (file.isUnflushed() && (!file.takeRecentUse() || step >= live.size())) {
+      if (file.descriptor.isUnflushed() && (!file.takeRecentUse() || step >= live.size())) {
         return file;
       }
     }
     return null;
-  }
-
-  void countUnflushed(int change) {
-    unflushed.addAndGet(change);
   }
 
   /** How many more files can be written before each further one costs a flush. */
@@ -279,7 +277,7 @@ final class FileCache {
     synchronized (this) {
       live.remove(file);
       deleted.remove(file);
-      descriptor = file.detach();
+      descriptor = file.descriptor.detach();
     }
     if (descriptor != null) {
       descriptor.close();
