@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import org.jetbrains.kotlinx.lincheck.strategy.TimeoutFailure;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckAssertionError;
+import org.jetbrains.lincheck.util.AnalysisSectionsKt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
@@ -95,12 +96,29 @@ public final class Interleavings {
     public void run() {
       try {
         runs++;
-        TwoActors race = shared(newRace.call());
+        TwoActors race = shared(unobserved(newRace));
         sample = race;
         inParallel(unchecked(race::first), unchecked(race::second));
-        race.verify();
+        unobserved(
+            () -> {
+              race.verify();
+              return race;
+            });
       } catch (Exception e) {
         throw new AssertionError(e);
+      }
+    }
+
+    /** Following the steps that only one thread takes would nearly double the time of a race. */
+    private TwoActors unobserved(Callable<TwoActors> step) throws Exception {
+      if (runs == 1) {
+        return step.call(); // the warm-up runs without Lincheck
+      }
+      AnalysisSectionsKt.enterIgnoredSection();
+      try {
+        return step.call();
+      } finally {
+        AnalysisSectionsKt.leaveIgnoredSection();
       }
     }
   }
