@@ -29,6 +29,11 @@ final class ReadQueue {
   private static final int MAX_INTERVAL_IN_READS = 4;
 
   /**
+   * A read that hung with the disk would otherwise stop all consumers three times as long again.
+   */
+  private static final double MAX_INTERVAL_NANOS = 1e9;
+
+  /**
    * Reads may always outrun producers by this factor, so that a lagging consumer catches up. With
    * more, producers of small batches would lack the bandwidth to recover from a stall.
    */
@@ -126,7 +131,8 @@ final class ReadQueue {
     if (bytes > 0) {
       double atWriteRate = 1e9 * bytes / (MIN_READS_PER_WRITE * meter.lastSecond().bytes());
       double tookNanos = (double) (clock.monotonicNanos() - now);
-      longestIntervalNanos = Math.min(atWriteRate, MAX_INTERVAL_IN_READS * tookNanos);
+      longestIntervalNanos =
+          Math.min(MAX_INTERVAL_NANOS, Math.min(atWriteRate, MAX_INTERVAL_IN_READS * tookNanos));
     }
   }
 }

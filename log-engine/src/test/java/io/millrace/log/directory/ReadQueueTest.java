@@ -21,6 +21,7 @@ final class ReadQueueTest {
   private final ManualLoop timers = new ManualLoop("timers", clock);
   private final DiskMeter meter = new DiskMeter(clock);
   private boolean isEnabled = true;
+  private long readMillis = READ_MILLIS;
   private final ReadQueue queue = new ReadQueue(readers, timers, clock, meter, () -> isEnabled);
   private final List<Integer> done = new ArrayList<>();
   private final List<Integer> refused = new ArrayList<>();
@@ -69,6 +70,20 @@ final class ReadQueueTest {
     readsInASecondBeside(1 << 20, 40);
 
     assertThat(readsInASecondBeside(1 << 20, 2)).isEqualTo(1_000 / READ_MILLIS);
+  }
+
+  @Test
+  void readThatHungWithTheDisk_doesNotStopTheNextOnes() {
+    readMillis = 30_000;
+    addReads(1);
+    readers.run();
+    readMillis = READ_MILLIS;
+    meter.flushed(1 << 20, 0, TimeUnit.SECONDS.toNanos(30), true);
+    addReads(10);
+
+    readBeside(1 << 20, 40, 1);
+
+    assertThat(done).hasSize(11);
   }
 
   @Test
@@ -152,7 +167,7 @@ final class ReadQueueTest {
 
     @Override
     public int run() {
-      clock.advanceMillis(READ_MILLIS);
+      clock.advanceMillis(readMillis);
       done.add(number);
       return READ_BYTES;
     }
