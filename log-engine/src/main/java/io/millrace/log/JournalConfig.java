@@ -18,7 +18,9 @@ public record JournalConfig(
     @Internal BooleanSupplier tunesFlushes,
     @Internal BooleanSupplier pacesReads) {
 
+  @SuppressWarnings("UnnecessaryLambda") // one instance keeps equal configs equal
   private static final BooleanSupplier ON = () -> true;
+
   public static final JournalConfig DEFAULT = new JournalConfig(256L << 20, 0);
 
   public static final JournalConfig OFF = new JournalConfig(0, 0);

@@ -9,6 +9,7 @@ import io.millrace.log.LogManager;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Expiry;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +64,8 @@ final class ExpiringLogs {
     for (SetAsideLog log : logs.expiringLogs()) {
       Expiry expiry = requireNonNull(log.expiry());
       PartitionImage state = image.topics().partition(expiry.topicId(), log.id().partition());
-      if (state != null && state.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
+      PartitionImage known = state != null ? state : ofDeletedTopic(image, expiry, log);
+      if (known != null && known.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
         cancelExpiry(log);
       } else if (state != null && !state.hasLeader()) {
         LOG.debug("a log stays while its partition has no leader path={}", log.path());
@@ -75,6 +78,12 @@ final class ExpiringLogs {
     }
     byDirectory.forEach((path, kept) -> expired.addAll(overLimit(path, kept)));
     new ErasureGate(image).eraseExpiredLogs(logs, expired);
+  }
+
+  private static @Nullable PartitionImage ofDeletedTopic(
+      MetadataImage image, Expiry expiry, SetAsideLog log) {
+    DeletedTopicImage deleted = image.topics().deleted().get(expiry.topicId());
+    return deleted == null ? null : deleted.topic().partition(log.id().partition());
   }
 
   /** Once the partition deletes records at the offsets of a copy, the copy goes too. */

@@ -86,6 +86,24 @@ final class RestoreCheck implements NodeService {
       giveUpClaims(
           withCurrentMark(
               directories, quorum.evidence(), older, quorum.image().cluster().marksOf(nodeId)));
+      raiseMarks(directories, older, quorum.image().cluster().marksOf(nodeId));
+    }
+  }
+
+  /**
+   * Call it once the claims are given up. After a quick restart, the broker would otherwise give up
+   * the partitions that it has got in the meantime too.
+   */
+  static void raiseMarks(DataDirectories directories, List<Uuid> older, Map<Uuid, Long> stored) {
+    for (Path path : directories.paths()) {
+      Uuid id = directories.idOf(path);
+      try {
+        if (older.contains(id) && stored.containsKey(id)) {
+          MarkFile.write(path, stored.get(id));
+        }
+      } catch (IOException e) {
+        LOG.debug("the next regular mark replaces the old one, path={}", path, e);
+      }
     }
   }
 

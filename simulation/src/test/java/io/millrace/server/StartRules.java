@@ -96,6 +96,11 @@ public final class StartRules {
     return RestoreCheck.report(nodeId, directories, current, hasLog, image);
   }
 
+  public void raiseMarks(int nodeId, MetadataImage image, LongPredicate isFromBeforeRecovery) {
+    List<Uuid> older = evidence.judge(image, isFromBeforeRecovery).withOlderMark();
+    RestoreCheck.raiseMarks(directories, older, image.cluster().marksOf(nodeId));
+  }
+
   public boolean metadataContinue(MetadataImage image, LongPredicate isFromBeforeRecovery) {
     return evidence.judge(image, isFromBeforeRecovery).metadataContinue();
   }

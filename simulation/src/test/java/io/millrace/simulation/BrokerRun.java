@@ -325,6 +325,7 @@ final class BrokerRun {
             image(),
             this::isFromBeforeRecovery);
     if (!report.isNeeded(image())) {
+      rules.raiseMarks(node.id, image(), this::isFromBeforeRecovery);
       register();
       return;
     }

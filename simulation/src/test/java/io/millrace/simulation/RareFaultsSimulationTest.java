@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.request.AlterPartitionReassignments;
+import io.millrace.protocol.Uuid;
 import io.millrace.simulation.Invariants.Place;
 import io.millrace.testing.Seeds;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -202,6 +204,25 @@ class RareFaultsSimulationTest {
           incident.start(1);
           incident.await(
               "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
+        });
+  }
+
+  @Test
+  void restoredDisk_doesNotLookRestoredAgain_afterACrashDuringItsRegistration() {
+    play(
+        incident -> {
+          Machine machine = incident.life.machine(2);
+          Machine.Copy old = incident.snapshot(2);
+          incident.pass(10); // for a newer mark
+          incident.crash(2);
+          Map<Uuid, Long> marks = incident.life.image().cluster().marksOf(2);
+          assertThat(old.disks()).allMatch(disk -> disk.isOlderThan(marks, 0));
+          incident.restore(2, old);
+          machine.release();
+          incident.await("a request", () -> machine.run().stage() == BrokerRun.Stage.REGISTERING);
+          incident.crash(2);
+
+          assertThat(incident.snapshot(2).disks()).noneMatch(disk -> disk.isOlderThan(marks, 0));
         });
   }
 

@@ -34,7 +34,9 @@ class SharedDiskSimulationTest {
   private static final int BATCHES_PER_READ = 8;
   private static final long CAUGHT_UP = Long.MAX_VALUE;
 
+  @SuppressWarnings("NullAway.Init") // each seed has its own
   private SimulatedCluster cluster;
+
   private long lastAnswerNanos;
   private long longestGapNanos;
   private long readOffset;

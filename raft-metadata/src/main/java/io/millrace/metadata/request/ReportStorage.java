@@ -57,7 +57,7 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                         .withoutEligible(id -> id == brokerId);
                 // The last copy may now give up its lost records. Noting that at the next election
                 // would be too late, because a restart can hide the repair.
-                return !next.hasLeader() && (unclean || next.replicas().size() == 1)
+                return !next.hasLeader() && image.allowsUncleanElection(topic.name())
                     ? next.withLoss(next.loss().possibleBefore(next.leaderEpoch()))
                     : next;
               }

@@ -44,7 +44,7 @@ public final class MarkFile {
     }
   }
 
-  static void write(Path directory, long mark) throws IOException {
+  public static void write(Path directory, long mark) throws IOException {
     DurableFiles.replace(directory.resolve(NAME), encode(mark));
   }
 
