@@ -9,6 +9,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves, rebuilds and repairs append as a follower does, and links append mirrored batches. */
@@ -93,6 +94,22 @@ final class CopiedAgeTest {
     }
 
     assertThat(segments()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "retention.ms, 108000000, 20",
+    "retention.ms, -1, 1",
+    "cleanup.policy, compact, 1",
+  })
+  void backdatedRecords_getFewSegments(String key, String value, int expected) {
+    fixture.log.reconfigure(fixture.configWith("segment.ms", "60000", key, value));
+    long first = fixture.clock.wallMillis() - RETENTION;
+    for (int i = 1; i <= 400; i++) {
+      copy(first + i * (RETENTION / 400), false);
+    }
+
+    assertThat(segments()).hasSize(expected);
   }
 
   @Test

@@ -9,8 +9,11 @@ import io.millrace.log.LogConfig;
  */
 final class CopiedAge {
 
-  /** Old records that were loaded in a hurry must not give each batch a segment in their copies. */
-  private static final int MAX_SEGMENTS_PER_RETENTION = 1000;
+  /**
+   * A few backdated records can span the whole retention, in each of thousands of partitions. The
+   * price of fewer files is that a copied record may outlive its retention by one such part.
+   */
+  private static final int MAX_SEGMENTS_PER_RETENTION = 20;
 
   private CopiedAge() {}
 
@@ -21,14 +24,22 @@ final class CopiedAge {
    * @param timestamp the largest in the batch; negative if it has none
    */
   static long writtenMs(long timestamp, long nowMs, LogConfig config) {
+    if (timestamp < 0 || !hasTimeLimit(config)) {
+      return nowMs;
+    }
     long expiredBefore = nowMs - Math.min(nowMs, Math.max(0, retentionMs(config)));
     long oldest = expiredBefore - Math.min(expiredBefore, maxSpanMs(config));
-    return timestamp < 0 ? nowMs : Math.min(nowMs, Math.max(oldest, timestamp));
+    return Math.min(nowMs, Math.max(oldest, timestamp));
   }
 
   /** How much later than the first batch of a segment its last one may have been written. */
   static long maxSpanMs(LogConfig config) {
     return Math.max(config.effectiveSegmentMs(), retentionMs(config) / MAX_SEGMENTS_PER_RETENTION);
+  }
+
+  private static boolean hasTimeLimit(LogConfig config) {
+    return retentionMs(config) >= 0
+        || (config.compaction().enabled() && config.compaction().maxLagMs() < Long.MAX_VALUE);
   }
 
   /** The longest time after which a segment is removed; -1 if its age never removes it. */

@@ -79,12 +79,18 @@ public final class LogTail {
 
   /**
    * Makes the next append begin a new chunk: the next batch does not follow the last one in the
-   * same file.
+   * same file. One append can roll many times, so the cache is trimmed here too.
    */
   public void interrupt() throws IOException {
     writeOut();
+    if (current != null) {
+      // The chunk ends before it is full, so only its used part says how busy the log is.
+      long earned = Integer.highestOneBit(current.shownBytes()) * 2L;
+      capacity = (int) Math.min(capacity, Math.max(FIRST_CAPACITY, earned));
+    }
     current = null;
     earlierFile = null;
+    cache.trimBetweenAppends();
   }
 
   /** Writes the batches that were appended to a file but are only in memory so far. */

@@ -14,6 +14,9 @@ public final class TailCache {
 
   private static final long CHUNKS_PER_LOG = 4;
 
+  /** Thousands of logs can roll in one turn, and each must not visit the chunks of all others. */
+  private static final int MAX_SKIPS_BETWEEN_APPENDS = 16;
+
   private final long maxBytes;
   private final Map<TailChunk, LogTail> oldestFirst = new LinkedHashMap<>();
   private long bytes;
@@ -43,15 +46,29 @@ public final class TailCache {
 
   /** Evicts chunks until the cache is within its limit. Called when nothing is staged. */
   public void trim() throws IOException {
-    for (int looked = oldestFirst.size(); looked > 0 && bytes > maxBytes; looked--) {
+    evict(oldestFirst.size());
+  }
+
+  /** Like {@link #trim}, while other logs may have staged batches. */
+  void trimBetweenAppends() throws IOException {
+    evict(MAX_SKIPS_BETWEEN_APPENDS);
+  }
+
+  private void evict(int maxSkips) throws IOException {
+    int skips = 0;
+    while (bytes > maxBytes && skips < maxSkips && !oldestFirst.isEmpty()) {
       var oldest = oldestFirst.entrySet().iterator().next();
       TailChunk chunk = oldest.getKey();
       LogTail owner = oldest.getValue();
-      oldestFirst.remove(chunk);
       if (chunk.stagedBytes() > 0) {
+        oldestFirst.remove(chunk);
         oldestFirst.put(chunk, owner);
-      } else if (owner.letGo(chunk)) {
-        bytes -= chunk.capacity();
+        skips++;
+      } else {
+        if (owner.letGo(chunk)) {
+          bytes -= chunk.capacity();
+        }
+        oldestFirst.remove(chunk); // last, so that a failed write leaves the chunk in the cache
       }
     }
   }
