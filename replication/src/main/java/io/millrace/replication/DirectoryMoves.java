@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -297,6 +298,26 @@ final class DirectoryMoves {
     return bytes <= target.room().copyBytes();
   }
 
+  private static String lackOfRoom(Move move, DirectoryStatus target) {
+    return ("its disk is almost full: %s bytes are usable, and the replica of %s bytes needs %s more"
+            + " beside the reserve. Free that space or choose another directory, and move it again")
+        .formatted(
+            target.usableBytes(),
+            move.from.sizeInBytes(),
+            Math.max(0, move.from.sizeInBytes() - move.to.sizeInBytes())
+                - target.room().copyBytes());
+  }
+
+  /** The reason of a failed step, without the wrapper that futures add. */
+  private static String reasonFor(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return (cause instanceof LogStorageException ? cause.getMessage() : cause.toString())
+        + ". Check the disks with 'millrace cluster status', and move the replica again";
+  }
+
   /** The copy must be on the disk before the log is deleted, whatever the topic says. */
   private LogConfig configOfCopy(ReplicatedPartition replica) {
     return context.topicConfigs().logConfig(replica.id().topic()).withFlushBeforeAck();
@@ -317,14 +338,14 @@ final class DirectoryMoves {
       return; // the move was aborted
     }
     if (!replicas.has(move.replica) || move.from.isOffline() || move.to.isOffline()) {
-      giveUp(move, "the replica or a log directory is gone");
+      giveUp(move, "the replica or a log directory is gone. See 'millrace cluster status'");
       return;
     }
     try {
       step.run();
     } catch (RuntimeException e) {
       TaskFailures.reportIfBug(e);
-      giveUp(move, e.toString());
+      giveUp(move, reasonFor(e));
     }
   }
 
@@ -337,7 +358,7 @@ final class DirectoryMoves {
                     if (failure == null) {
                       run(move, step);
                     } else if (active == move) {
-                      giveUp(move, String.valueOf(failure));
+                      giveUp(move, reasonFor(failure));
                     }
                   };
               try {
@@ -402,7 +423,7 @@ final class DirectoryMoves {
   private void copy(Move move) {
     DirectoryStatus target = move.ending ? null : logs.directory(move.directory);
     if (target != null && !hasRoom(target, 0)) {
-      giveUp(move, "its disk is almost full");
+      giveUp(move, lackOfRoom(move, target));
       return;
     }
     long began = context.clock().monotonicNanos();
@@ -459,7 +480,7 @@ final class DirectoryMoves {
 
   private void awaitMemory(Move move) {
     if (move.ending && ++move.shortagesWhileEnding > MAX_SHORTAGES_WHILE_ENDING) {
-      giveUp(move, "other reads use all memory");
+      giveUp(move, "other reads use all memory. Move it again later, or raise MILLRACE_HEAP");
     } else {
       rest(move, ReadMemory.RETRY_NANOS);
     }
@@ -552,7 +573,7 @@ final class DirectoryMoves {
           } else if (isPartOfLog(move)) {
             copy(move);
           } else {
-            giveUp(move, "committed records were cut");
+            giveUp(move, "an unclean election cut records that were copied. Move it again");
           }
         });
   }

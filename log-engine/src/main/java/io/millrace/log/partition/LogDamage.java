@@ -1,6 +1,7 @@
 package io.millrace.log.partition;
 
 import io.millrace.api.Internal;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
@@ -18,13 +19,21 @@ public record LogDamage(long offset, String what) {
 
   public static final String FILE = "damage";
 
-  /** For a log that stays in service. */
-  static final String REMEDY =
+  private static final String CHOICES =
       "If another replica is in sync, this one is copied from it. Otherwise stop the node, put the"
           + " file back from a backup and delete the file '"
           + FILE
-          + "' beside it; or give up the records up to the end of the damaged segment with"
-          + " 'millrace topics truncate'";
+          + "' beside it; or give up the records up to the end of the damaged segment with ";
+
+  /** For a log that stays in service, while the end of the damaged segment is unknown. */
+  static final String REMEDY = CHOICES + "'millrace topics truncate'";
+
+  /** As {@link #REMEDY}, with the whole command. */
+  static String remedy(TopicPartitionId id, long segmentEnd) {
+    return CHOICES
+        + "'millrace topics truncate %s --partition %s --before-offset %s'"
+            .formatted(id.topic(), id.partition(), segmentEnd);
+  }
 
   /** Writes the file and returns once it is durable. */
   public void remember(LogStorage storage, String directory) throws IOException {

@@ -96,7 +96,7 @@ final class LogRepair {
         "flushed data is damaged partition={} reason={}. {}",
         state.id,
         damage.what(),
-        LogDamage.REMEDY);
+        LogDamage.remedy(state.id, state.segments.floor(damage.offset()).nextOffset()));
     state.damage = damage;
     log.onFlushLoop(
         () -> {
