@@ -286,6 +286,12 @@ public interface LogManager {
     return Map.of();
   }
 
+  /** {@link DiskMeter#pressure} of each directory, by its root. Never waits. */
+  @Internal
+  default Map<String, Double> diskPressures() {
+    return Map.of();
+  }
+
   /** How many reads of consumers have not been given to a reader thread yet. Never waits. */
   @Internal
   default long waitingPacedReads() {

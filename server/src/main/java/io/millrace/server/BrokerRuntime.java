@@ -318,6 +318,13 @@ final class BrokerRuntime {
         Metric.DISK_READS_WAITING,
         "disk-reads-waiting",
         () -> waitingReads.getAsLong() + logs.waitingPacedReads());
+    metrics.add(
+        out -> {
+          for (var disk : logs.diskPressures().entrySet()) {
+            long percent = Math.round(100 * disk.getValue());
+            out.accept(Metric.DISK_PRESSURE_RATIO.with(disk.getKey()).at(percent));
+          }
+        });
     metrics.add(Metric.ACLS, "acls", () -> metadata.image().acls().size());
     metrics.add(Metric.AUTHORIZATION_FAILURES, "failed-authorization-total", access::refusals);
     metrics.add(Metric.METADATA_REVISION, "metadata-revision", () -> metadata.image().revision());

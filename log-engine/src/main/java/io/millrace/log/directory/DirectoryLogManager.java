@@ -965,6 +965,16 @@ public final class DirectoryLogManager implements LogManager {
 
   @Internal
   @Override
+  public Map<String, Double> diskPressures() {
+    Map<String, Double> pressures = new TreeMap<>();
+    for (Served served : directories) {
+      pressures.put(served.runtime().root(), served.runtime().meter().pressure());
+    }
+    return pressures;
+  }
+
+  @Internal
+  @Override
   public long waitingPacedReads() {
     long reads = 0;
     for (Served served : directories) {

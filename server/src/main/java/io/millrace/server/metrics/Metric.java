@@ -83,6 +83,8 @@ public enum Metric {
   DISK_OPEN_SEGMENTS(Type.GAUGE, "Segments that hold a file descriptor.", "directory"),
   DISK_SEGMENT_REOPENS(
       Type.COUNTER, "Segments that were needed after the cache had closed them.", "directory"),
+  DISK_PRESSURE_RATIO(
+      Type.GAUGE, Unit.PERCENT, "How far producers fall behind their flushes.", "directory"),
   DISK_READS_WAITING(Type.GAUGE, "Reads that wait for a disk."),
   CLEANER_BYTES_PER_SECOND(Type.GAUGE, "Speed of the last compaction."),
   CLEANER_MAX_DIRTY_RATIO(Type.GAUGE, Unit.PERCENT, "The largest uncompacted share of a log."),
