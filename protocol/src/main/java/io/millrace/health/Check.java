@@ -362,7 +362,7 @@ public enum Check {
       Severity.WARNING,
       "topics that get records without a registered schema",
       "Such a record is refused with its whole batch, unless its topic only reports.",
-      "Register the schema under the topic's subject, or correct the producer. The finding ends five minutes after the last such record.",
+      "Register the schema under the topic's subject, or correct the producer. After a permanent deletion, also restart the producer, or make it look up the id again. The finding ends five minutes after the last such record.",
       "millrace schemas list"),
   CONNECTOR(
       Severity.WARNING,
@@ -494,6 +494,12 @@ public enum Check {
       "Where a login has no groups, its user escapes their denials and lacks their permissions.",
       "Upgrade all nodes, and give all brokers the same sasl.oauthbearer.groups.claim.name.",
       "millrace cluster features"),
+  GROUPS_CLAIM_MISSING(
+      Severity.NOTICE,
+      "brokers whose tokens all lack the claim for groups",
+      "ACLs for groups have neither allowed nor denied anything to these logins.",
+      "Compare sasl.oauthbearer.groups.claim.name with the token of a user who is in a group. If only users without groups have logged in, nothing is wrong.",
+      ""),
   IGNORED_POLICY(
       Severity.NOTICE,
       "policy plugins that are ignored",

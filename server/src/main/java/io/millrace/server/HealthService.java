@@ -11,6 +11,7 @@ import io.millrace.server.health.BacklogFindings;
 import io.millrace.server.health.DescribeHealthHandler;
 import io.millrace.server.health.DiskHistory;
 import io.millrace.server.health.GroupFindings;
+import io.millrace.server.health.GroupsClaimFindings;
 import io.millrace.server.health.HealthMonitor;
 import io.millrace.server.health.JmxPortFindings;
 import io.millrace.server.health.LogFindings;
@@ -96,6 +97,10 @@ final class HealthService implements NodeService {
       own.add(
           "the groups of its users",
           new GroupFindings(id, context.config().sasl(), metadata.client()::image));
+      own.addRemote(
+          "its claim for groups",
+          new GroupsClaimFindings(
+              context.broker().orElseThrow().logins(), runtime.brokers(), context.reports()));
     }
     own.add("its memory", new MemoryFindings(id, context.budgets()));
     own.add("its replicas", logs::replicas);

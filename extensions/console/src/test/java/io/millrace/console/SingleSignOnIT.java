@@ -141,6 +141,7 @@ class SingleSignOnIT {
     assertThat(login.header("Set-Cookie")).endsWith("HttpOnly; SameSite=Strict; Secure");
     assertThat(login.head()).containsPattern("millrace-login-\\w+=; Max-Age=0");
     assertThat(at(3, login).get(SESSION).json().path("user").asText()).isEqualTo("ann");
+    assertThat(at(3, login).get(SESSION).json().path("groups").toString()).isEqualTo("[\"sales\"]");
     assertOnAllNodes(login, 200);
 
     at(3, login).send("DELETE", SESSION, "");
@@ -174,6 +175,9 @@ class SingleSignOnIT {
     Answer login = logIn(provider.user("ann", groups));
 
     assertThat(login.head()).hasSizeLessThan(1024);
+    var session = at(1, login).get(SESSION).json();
+    assertThat(session.path("groupCount").asInt()).isEqualTo(1000);
+    assertThat(session.path("groups").size()).isBetween(200, 250);
     assertOnAllNodes(login, 200);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.Internal;
 import io.millrace.config.ConfigException;
+import io.millrace.protocol.sasl.SaslMechanism;
 import io.millrace.protocol.security.SecurityProtocol;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,7 +43,7 @@ public record ControllerToolsConfig(
       return new ControllerToolsConfig(
           name,
           tls,
-          SaslConfig.from(asClientListener(values, name, login)),
+          SaslConfig.from(asClientListener(withIssuerStores(values, all, name), name, login)),
           !values.get(QuorumConfig.ROLES).contains("broker")
               && values.get(AclConfig.AUTHORIZER).equals(AclConfig.AUTHORIZER.defaultValue()));
     } catch (ConfigException e) {
@@ -60,6 +61,28 @@ public record ControllerToolsConfig(
         .findFirst()
         .or(() -> names.stream().filter(name -> all.protocol(name).usesSasl()).findFirst())
         .orElse(names.get(0));
+  }
+
+  /** Without stores of its own, the port reaches an issuer as a client listener does. */
+  private static ConfigValues withIssuerStores(
+      ConfigValues values, ListenerConfig all, String name) {
+    String mechanism = SaslMechanism.OAUTHBEARER.saslName();
+    ConfigValues own = values.ofListener(name, mechanism);
+    if (OAuthConfig.namesStores(own.get(SaslConfig.JAAS))) {
+      return values;
+    }
+    for (Endpoint client : all.client()) {
+      ConfigValues other = values.ofListener(client.listener(), mechanism);
+      if (OAuthConfig.namesStores(other.get(SaslConfig.JAAS))
+          && other.get(OAuthConfig.KEY_SET).equals(own.get(OAuthConfig.KEY_SET))) {
+        String key = ListenerKeys.PREFIX + name + "." + mechanism + "." + SaslConfig.JAAS.name();
+        Map<String, String> given = new HashMap<>(values.given());
+        given.keySet().removeIf(key::equalsIgnoreCase);
+        given.put(key, other.get(SaslConfig.JAAS));
+        return new ConfigValues(given);
+      }
+    }
+    return values;
   }
 
   private static ConfigValues asClientListener(

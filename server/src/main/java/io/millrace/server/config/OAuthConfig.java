@@ -34,7 +34,7 @@ public record OAuthConfig(
     int clockSkewSeconds,
     @Nullable SecuritySettings tls,
     @Internal GroupsClaim groupsClaim) {
-  private static final ConfigKey<String> KEY_SET =
+  static final ConfigKey<String> KEY_SET =
       ConfigKey.text(
           "sasl.oauthbearer.jwks.endpoint.url",
           "",
@@ -151,7 +151,7 @@ public record OAuthConfig(
 
   /** As in Kafka, the JAAS options name the stores for the connection to the issuer. */
   private static @Nullable SecuritySettings tls(String jaas, String listener) {
-    if (!jaas.contains("ssl.")) {
+    if (!namesStores(jaas)) {
       return null;
     }
     try {
@@ -161,6 +161,10 @@ public record OAuthConfig(
     } catch (IllegalArgumentException e) {
       throw new ConfigException("listener " + listener + ": " + e.getMessage());
     }
+  }
+
+  static boolean namesStores(String jaas) {
+    return jaas.contains("ssl.");
   }
 
   private static URL url(String text) {

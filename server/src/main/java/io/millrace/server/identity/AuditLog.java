@@ -3,8 +3,10 @@ package io.millrace.server.identity;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.acl.AuditLine;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,8 @@ public final class AuditLog {
   /** A longer line counts as several. Clients choose the names in it. */
   private static final int USUAL_LINE_LENGTH = 250;
 
+  private static final int MAX_GROUP_NAMES_LENGTH = 300;
+
   private final Clock clock;
   private final Limit logins = new Limit(false, MAX_LINES_PER_MINUTE);
   private final Limit failures = new Limit(true, MAX_LINES_PER_ADDRESS);
@@ -40,11 +44,16 @@ public final class AuditLog {
    * @param mechanism a SASL mechanism, or {@code TLS} for a client certificate
    */
   public void loggedIn(Identity who, String mechanism) {
-    logins.write(
-        who.address(),
-        line("login", who)
-            .with("mechanism", mechanism)
-            .with("groups", who.groups().names().isEmpty() ? null : who.groups().names().size()));
+    AuditLine line = line("login", who).with("mechanism", mechanism);
+    int count = who.groups().names().size();
+    if (count > 0) {
+      List<String> shown = new ArrayList<>(who.groups().firstNames(MAX_GROUP_NAMES_LENGTH));
+      if (shown.size() < count) {
+        shown.add("...");
+      }
+      line = line.with("groups", count).with("group-names", String.join(",", shown));
+    }
+    logins.write(who.address(), line);
   }
 
   /**

@@ -49,6 +49,13 @@ public record GroupsClaim(String name) {
     }
   }
 
+  /** Whether claims that {@link #groupsIn} has accepted have this claim, even without a group. */
+  public boolean isIn(Map<String, ?> claims) {
+    List<Object> found = new ArrayList<>();
+    collect(claims, name, found);
+    return !found.isEmpty();
+  }
+
   /** A reference to the claim (OpenID Connect Core, 5.6.2), or Entra ID's mark in its place. */
   private boolean isCutOff(Map<String, ?> claims) {
     if (claims.get("_claim_names") instanceof Map<?, ?> elsewhere

@@ -66,6 +66,20 @@ public final class UserGroups {
     return names;
   }
 
+  /** The first names, as many as have this many characters together. */
+  public List<String> firstNames(int maxLength) {
+    int count = 0;
+    int length = 0;
+    for (String name : names) {
+      length += name.length();
+      if (length > maxLength) {
+        break;
+      }
+      count++;
+    }
+    return names.subList(0, count);
+  }
+
   public Set<Principal> principals() {
     return principals;
   }

@@ -8,6 +8,7 @@ import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.protocol.tls.HttpsSockets;
+import io.millrace.server.identity.IssuerTrust;
 import java.io.IOException;
 import java.net.URL;
 import java.text.ParseException;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +38,13 @@ final class KeySetRetriever implements ResourceRetriever {
 
   @Override
   public Resource retrieveResource(URL url) throws IOException {
-    Resource all =
-        new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, MAX_BYTES, true, sockets())
-            .retrieveResource(url);
     try {
+      Resource all =
+          new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, MAX_BYTES, true, sockets())
+              .retrieveResource(url);
       return new Resource(readableKeys(all.getContent()).toString(), all.getContentType());
+    } catch (SSLException e) {
+      throw IssuerTrust.explain(e);
     } catch (ParseException e) {
       throw new IOException("the key set is not valid: " + e.getMessage(), e);
     }

@@ -174,6 +174,13 @@ public final class Logins {
     return oauth.stream().allMatch(OAuthExchange::hasKeys);
   }
 
+  /** Whether tokens were accepted since the start, and none had the claim for groups. */
+  @Internal
+  public boolean allTokensLackedGroupsClaim() {
+    return oauth.stream().anyMatch(OAuthExchange::missedGroupsClaim)
+        && oauth.stream().noneMatch(OAuthExchange::sawGroupsClaim);
+  }
+
   public SaslConfig config() {
     return config;
   }

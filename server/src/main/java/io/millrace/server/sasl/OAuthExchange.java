@@ -9,6 +9,8 @@ import io.millrace.concurrent.Clock;
 import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.server.config.OAuthConfig;
+import io.millrace.server.identity.GroupsClaim;
+import io.millrace.server.identity.UserGroups;
 import java.text.ParseException;
 import java.util.HashSet;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,8 @@ final class OAuthExchange implements Exchange {
   private final Clock clock;
   private final IssuerKeys keys;
   private final DefaultJWTClaimsVerifier<SecurityContext> expected;
+  private volatile boolean sawGroupsClaim;
+  private volatile boolean missedGroupsClaim;
 
   OAuthExchange(OAuthConfig config, Clock clock) {
     this.config = config;
@@ -47,6 +51,14 @@ final class OAuthExchange implements Exchange {
 
   boolean hasKeys() {
     return keys.areAvailable();
+  }
+
+  boolean sawGroupsClaim() {
+    return sawGroupsClaim;
+  }
+
+  boolean missedGroupsClaim() {
+    return missedGroupsClaim;
   }
 
   @Override
@@ -73,7 +85,16 @@ final class OAuthExchange implements Exchange {
     if (expiryMs <= clock.wallMillis()) { // accepted only because the clocks may differ
       expiryMs += TimeUnit.SECONDS.toMillis(config.clockSkewSeconds());
     }
-    return Login.external(user, expiryMs, config.groupsClaim().groupsIn(claims.getClaims()));
+    GroupsClaim claim = config.groupsClaim();
+    UserGroups groups = claim.groupsIn(claims.getClaims());
+    if (claim.isOn() && !sawGroupsClaim) {
+      if (claim.isIn(claims.getClaims())) {
+        sawGroupsClaim = true;
+      } else {
+        missedGroupsClaim = true;
+      }
+    }
+    return Login.external(user, expiryMs, groups);
   }
 
   private JWTClaimsSet verify(String token) {

@@ -118,6 +118,18 @@ class GroupLoginsTest {
   }
 
   @Test
+  void auditLog_namesTheFirstGroups_onOneLine() throws Exception {
+    try (var audit = new AuditLines()) {
+      logIn("alice", List.of("/analysts", "a\nb"));
+      logIn("alice", List.of("ops", "x".repeat(1_000)));
+
+      assertThat(audit.all())
+          .anyMatch(line -> line.contains("groups=2 group-names=\"/analysts,a\\u000ab\""))
+          .anyMatch(line -> line.contains("groups=2 group-names=ops,..."));
+    }
+  }
+
+  @Test
   void jsonPathAsTheClaim_isRefusedAtTheStart() {
     file.setProperty(CLAIM, "$.groups");
 

@@ -9,6 +9,7 @@ import io.millrace.server.NodeContext;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.config.OidcConfig;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.identity.UserGroups;
 import io.millrace.server.sasl.ProvenUser;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ public final class Authentication {
    * The answer of the session routes.
    *
    * @param singleSignOnUrl null if single sign-on is off
+   * @param groups the first groups of the login, by name
+   * @param groupCount the number of all its groups
    */
   public record SessionState(
       @Nullable String user,
@@ -31,14 +34,16 @@ public final class Authentication {
       List<String> methods,
       int node,
       boolean readOnly,
-      @Nullable String singleSignOnUrl) {
+      @Nullable String singleSignOnUrl,
+      List<String> groups,
+      int groupCount) {
     public SessionState(
         @Nullable String user,
         boolean loginRequired,
         List<String> methods,
         int node,
         boolean readOnly) {
-      this(user, loginRequired, methods, node, readOnly, null);
+      this(user, loginRequired, methods, node, readOnly, null, List.of(), 0);
     }
 
     public SessionState(
@@ -46,6 +51,8 @@ public final class Authentication {
       this(user, loginRequired, methods, node, false);
     }
   }
+
+  private static final int MAX_GROUP_NAMES_LENGTH = 10_000;
 
   private final NodeContext context;
   private final ClusterAccess cluster;
@@ -102,11 +109,10 @@ public final class Authentication {
         .exceptionally(TaskFailures.reportingBugs(paused -> Optional.empty()))
         .thenApply(
             found ->
-                state(
-                    (listener.usesSasl() ? found : Optional.of(withoutSession(request)))
-                        .filter(user -> !user.isAnonymous())
-                        .map(user -> user.principal().name())
-                        .orElse(null)));
+                (listener.usesSasl() ? found : Optional.of(withoutSession(request)))
+                    .filter(user -> !user.isAnonymous())
+                    .map(user -> state(user.principal().name(), user.groups()))
+                    .orElseGet(() -> state(null, UserGroups.NONE)));
   }
 
   public CompletableFuture<Response> logInAsync(Request request) {
@@ -125,7 +131,9 @@ public final class Authentication {
     return sessions
         .end(earlier)
         .thenApply(
-            ended -> Response.json(200, state(user.principal().name())).withCookies(cookies));
+            ended ->
+                Response.json(200, state(user.principal().name(), user.groups()))
+                    .withCookies(cookies));
   }
 
   public CompletableFuture<Response> logOutAsync(Request request) {
@@ -182,7 +190,7 @@ public final class Authentication {
     return listener.usesSasl() ? SessionCookie.of(request) : List.of();
   }
 
-  private SessionState state(@Nullable String user) {
+  private SessionState state(@Nullable String user, UserGroups groups) {
     List<String> methods = new ArrayList<>();
     if (listener.usesSasl()) {
       if (credentials.logins().takesPasswords()) {
@@ -200,6 +208,8 @@ public final class Authentication {
         methods,
         context.nodeId(),
         HttpConfig.of(context.config()).readOnly(),
-        singleSignOn == null ? null : singleSignOn.loginUrl());
+        singleSignOn == null ? null : singleSignOn.loginUrl(),
+        groups.firstNames(MAX_GROUP_NAMES_LENGTH),
+        groups.names().size());
   }
 }

@@ -63,9 +63,21 @@ final class Discovery {
     }
   }
 
-  /** Why the latest request failed. Starts the next request when that is due. */
+  /**
+   * Why the latest request failed. Starts the next request when that is due, and blocks until the
+   * first one has ended.
+   */
   Optional<String> problem() {
-    var unused = notOlderThan(MAX_AGE_FOR_HEALTH);
+    CompletableFuture<Found> request = notOlderThan(MAX_AGE_FOR_HEALTH);
+    if (known == null && problem == null) {
+      try {
+        request.join();
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof LoginFailure)) {
+          throw e;
+        }
+      }
+    }
     return Optional.ofNullable(problem);
   }
 

@@ -105,7 +105,7 @@ final class IdentityProvider {
     }
   }
 
-  /** What kept the latest requests from working. Does not block. */
+  /** What kept the latest requests from working. Blocks until the first one has ended. */
   Optional<String> problem() {
     return discovery.problem().or(() -> Optional.of(clientRefusal()).filter(text -> refusesClient));
   }

@@ -8,10 +8,12 @@ import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.protocol.tls.HttpsSockets;
+import io.millrace.server.identity.IssuerTrust;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URL;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,11 @@ record ProviderHttp(@Nullable SecuritySettings tls) implements ResourceRetriever
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
-    return answerOf(request.toHttpURLConnection());
+    try {
+      return answerOf(request.toHttpURLConnection());
+    } catch (SSLException e) {
+      throw IssuerTrust.explain(e);
+    }
   }
 
   @Override

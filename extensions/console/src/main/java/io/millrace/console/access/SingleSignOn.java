@@ -63,7 +63,7 @@ final class SingleSignOn {
         new IdleThreadExecutor("http-oidc-login@" + node, THREADS, MAX_WAITING_LOGINS);
     this.refreshThreads =
         new IdleThreadExecutor("http-oidc-refresh@" + node, THREADS, MAX_WAITING_REFRESHES);
-    context.health().add("its identity provider", this::checkProvider);
+    context.health().addRemote("its identity provider", this::checkProvider);
   }
 
   /** Has the callback's host, because the callback needs the cookie that {@link #begin} sets. */

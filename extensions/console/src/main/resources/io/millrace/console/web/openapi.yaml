@@ -1291,6 +1291,8 @@ components:
         node: { type: integer }
         readOnly: { type: boolean, description: Whether this node refuses all changes }
         singleSignOnUrl: { type: [string, "null"], description: Where a browser begins single sign-on }
+        groups: { type: array, items: { type: string }, description: "The login's groups, sorted, up to 10,000 characters in all" }
+        groupCount: { type: integer, description: Includes the groups that did not fit }
     Cluster:
       type: object
       required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, diskMoves, quorum]

@@ -189,6 +189,9 @@ class SchemaValidationTest {
             "4: the value has schema id 8, which is not registered under subject 'orders-value'");
     assertThat(counted()).containsExactly(Map.entry("refused", 3L));
     assertThat(findings()).singleElement().asString().contains("client 'shop'", "schema id 7");
+    List<String> advice = new ArrayList<>();
+    validator.report(finding -> advice.add(finding.kind().advice()));
+    assertThat(advice).singleElement().asString().contains("restart the producer");
     clock.advanceMillis(300_000);
     assertThat(findings()).isEmpty();
   }

@@ -1,0 +1,117 @@
+package io.millrace.server.health;
+
+import io.millrace.api.Internal;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclPermission;
+import io.millrace.server.acl.GroupsFeature;
+import io.millrace.server.config.OAuthConfig;
+import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.peer.NodeReports;
+import io.millrace.server.sasl.Logins;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the signs of a mistyped claim for groups, which would lift their denials on this broker.
+ * Each broker compares itself with the first one, so the number of requests stays linear.
+ */
+@Internal
+public final class GroupsClaimFindings implements NodeFindings.Source {
+  private static final String REPORT = "groups-claims";
+
+  /** A broker's claims by listener, which change only with a restart. */
+  private record Answer(int id, long epoch, Map<String, String> claims) {}
+
+  private final Logins logins;
+  private final BrokerDialer brokers;
+  private final Map<String, String> claims = new TreeMap<>();
+  private @Nullable Answer known;
+
+  public GroupsClaimFindings(Logins logins, BrokerDialer brokers, NodeReports reports) {
+    this.logins = logins;
+    this.brokers = brokers;
+    for (var listener : logins.config().listeners().entrySet()) {
+      OAuthConfig oauth = listener.getValue().oauth();
+      if (oauth != null && oauth.groupsClaim().isOn()) {
+        claims.put(listener.getKey(), oauth.groupsClaim().name());
+      }
+    }
+    Map<String, String> report = Map.copyOf(claims);
+    reports.offer(REPORT, subject -> CompletableFuture.completedFuture(report));
+  }
+
+  @Override
+  public void report(Consumer<Finding> out) {
+    MetadataImage image = brokers.image().get();
+    List<Acl> acls = claims.isEmpty() ? List.of() : GroupsFeature.aclsIn(image);
+    if (acls.isEmpty()) {
+      return;
+    }
+    int id = brokers.nodeId();
+    if (logins.allTokensLackedGroupsClaim()) {
+      out.accept(missingClaim(acls));
+    }
+    // Until then, the first broker may run an earlier release, and GroupFindings warns.
+    if (GroupsFeature.isOn(image)) {
+      StreamSupport.stream(image.cluster().brokers().values().spliterator(), false)
+          .filter(BrokerImage::isActive)
+          .min(Comparator.comparingInt(BrokerImage::id))
+          .filter(first -> first.id() != id)
+          .ifPresent(first -> compareWith(first, out));
+    }
+  }
+
+  /** Only a lost denial is a warning, because users notice a lost permission themselves. */
+  private Finding missingClaim(List<Acl> acls) {
+    Subject node = Subject.ofNode(brokers.nodeId());
+    String cause =
+        "No token that broker %s has accepted since its start had the claim '%s'"
+            .formatted(brokers.nodeId(), String.join("' or '", new TreeSet<>(claims.values())));
+    Finding notice = Check.GROUPS_CLAIM_MISSING.found(node, cause);
+    return acls.stream().anyMatch(acl -> acl.permission() == AclPermission.DENY)
+        ? Check.USER_GROUPS_IGNORED.found(node, cause).withAdvice(notice.kind().advice(), "")
+        : notice;
+  }
+
+  private void compareWith(BrokerImage other, Consumer<Finding> out) {
+    int id = brokers.nodeId();
+    Map<String, String> theirs = claimsOf(other);
+    claims.forEach(
+        (listener, own) -> {
+          if (!theirs.getOrDefault(listener, own).equals(own)) {
+            out.accept(
+                Check.USER_GROUPS_IGNORED.found(
+                    Subject.ofNode(id),
+                    "On listener %s, broker %s reads groups from the claim '%s', but broker %s from '%s'"
+                        .formatted(listener, id, own, other.id(), theirs.get(listener))));
+          }
+        });
+  }
+
+  /** Empty if the broker reads no groups or does not answer, which other checks report. */
+  private Map<String, String> claimsOf(BrokerImage other) {
+    Answer answer = known;
+    if (answer == null
+        || answer.id() != other.id()
+        || answer.epoch() != other.epoch()
+        || answer.claims().isEmpty()) {
+      answer =
+          new Answer(
+              other.id(), other.epoch(), NodeReports.ask(brokers, other.id(), REPORT, "").join());
+      known = answer;
+    }
+    return answer.claims();
+  }
+}
