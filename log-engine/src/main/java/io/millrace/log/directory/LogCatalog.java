@@ -682,10 +682,10 @@ final class LogCatalog {
       setAsideLogs.moveBack(aside, id);
       LogRecovery.RecoveredLog recovered = recover(known, logConfig, setAsideLogs.salvageOf(aside));
       // Only a deleted topic keeps its configs. Any other log may have gaps from a compaction.
-      // Without a note, nothing contradicts the end that the recovery has found.
+      // Only an end beyond the noted one points to a damaged offset.
       long notedEnd = aside.note().endOffset();
       boolean isEndConfirmed =
-          aside.reason() != Reason.DELETED && (notedEnd == 0 || notedEnd == recovered.logEnd());
+          aside.reason() != Reason.DELETED && (notedEnd == 0 || notedEnd >= recovered.logEnd());
       SegmentedLog log =
           serve(id, logConfig, isEndConfirmed ? recovered.withConfirmedEnd() : recovered);
       LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
