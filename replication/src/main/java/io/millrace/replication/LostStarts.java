@@ -7,7 +7,6 @@ import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.PartitionImage;
-import io.millrace.metadata.request.ReportLoss;
 import io.millrace.recovery.LostStartRule;
 import io.millrace.recovery.LostStartRule.Copy;
 import io.millrace.recovery.LostStartRule.Step;
@@ -67,7 +66,7 @@ final class LostStarts {
     }
     context
         .isrProposer()
-        .report(new ReportLoss(partition.id().topicId(), state.partition(), state.leaderEpoch()))
+        .reportLoss(partition.id(), state.leaderEpoch())
         .whenComplete(
             (answer, failure) -> {
               if ((failure instanceof CompletionException ? failure.getCause() : failure)

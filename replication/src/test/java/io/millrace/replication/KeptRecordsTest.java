@@ -206,10 +206,12 @@ class KeptRecordsTest {
   /** A leader whose log has two epochs. */
   private static IntFunction<EpochLookup> leaderWith(
       int firstEpoch, long firstEnd, int lastEpoch, long end) {
+    EpochEnd first = new EpochEnd(firstEpoch, firstEnd);
+    EpochEnd start = new EpochEnd(-1, 0);
     return epoch ->
         new EpochLookup(
             ErrorCode.NONE,
-            epoch >= lastEpoch ? new EpochEnd(lastEpoch, end) : new EpochEnd(firstEpoch, firstEnd));
+            epoch >= lastEpoch ? new EpochEnd(lastEpoch, end) : epoch >= 0 ? first : start);
   }
 
   private String kept() {

@@ -113,11 +113,7 @@ class RareFaultsSimulationTest {
           incident.create(1, 1);
           incident.allowUncleanElections();
           incident.write(3);
-          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
-          incident.life.cluster.askUnless(
-              () -> incident.state().leader() == 2,
-              new AlterPartitionReassignments(List.of(move), true));
-          incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+          moveToBroker2(incident);
           incident.crash(1);
           incident.stop(2);
           incident.removeFirstSegment(2);
@@ -171,11 +167,7 @@ class RareFaultsSimulationTest {
         incident -> {
           incident.create(1, 1);
           incident.write(100); // a start checks only the end of a log
-          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
-          incident.life.cluster.askUnless(
-              () -> incident.state().leader() == 2,
-              new AlterPartitionReassignments(List.of(move), true));
-          incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+          moveToBroker2(incident);
           incident.stop(2);
           incident.damageFirstRecord(2);
           incident.start(2);
@@ -190,11 +182,7 @@ class RareFaultsSimulationTest {
         incident -> {
           incident.create(1, 1);
           incident.write(100); // more than one segment
-          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
-          incident.life.cluster.askUnless(
-              () -> incident.state().leader() == 2,
-              new AlterPartitionReassignments(List.of(move), true));
-          incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+          moveToBroker2(incident);
           incident.crash(1);
           incident.stop(2);
           incident.removeFirstSegment(2);
@@ -226,14 +214,18 @@ class RareFaultsSimulationTest {
         });
   }
 
-  /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
-  private static void loseRecordsAfterAMove(Incident incident) {
-    incident.create(1, 1);
-    incident.write(3);
+  private static void moveToBroker2(Incident incident) {
     var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2));
     incident.life.cluster.askUnless(
         () -> incident.state().leader() == 2, new AlterPartitionReassignments(List.of(move), true));
     incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+  }
+
+  /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
+  private static void loseRecordsAfterAMove(Incident incident) {
+    incident.create(1, 1);
+    incident.write(3);
+    moveToBroker2(incident);
     incident.crash(1);
     incident.stop(2);
     incident.removeFirstSegment(2);

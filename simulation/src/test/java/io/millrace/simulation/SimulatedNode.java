@@ -380,8 +380,10 @@ final class SimulatedNode {
               }
 
               @Override
-              public CompletableFuture<?> report(ReportLoss loss) {
-                return metadata.get().ask(loss);
+              public CompletableFuture<?> reportLoss(TopicPartitionId partition, int leaderEpoch) {
+                return metadata
+                    .get()
+                    .ask(new ReportLoss(partition.topicId(), partition.partition(), leaderEpoch));
               }
             });
     if (store != null) {

@@ -1,7 +1,7 @@
 package io.millrace.replication.leader;
 
 import io.millrace.api.Internal;
-import io.millrace.metadata.request.ReportLoss;
+import io.millrace.log.TopicPartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,11 +21,11 @@ public interface IsrProposer {
   CompletableFuture<IsrAnswer> propose(IsrProposal proposal);
 
   /**
-   * Sends a {@link ReportLoss}. Fails with an {@link UnsupportedOperationException} if the
-   * controller is too old for that.
+   * Says that the leader is about to skip records that it has lost. Fails with an {@link
+   * UnsupportedOperationException} if the controller is too old for that.
    */
   @Internal
-  default CompletableFuture<?> report(ReportLoss loss) {
-    return CompletableFuture.failedFuture(new UnsupportedOperationException("report"));
+  default CompletableFuture<?> reportLoss(TopicPartitionId partition, int leaderEpoch) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("reportLoss"));
   }
 }

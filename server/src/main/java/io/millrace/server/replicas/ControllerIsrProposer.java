@@ -2,6 +2,7 @@ package io.millrace.server.replicas;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
 import io.millrace.metadata.request.AlterPartition.Member;
@@ -48,8 +49,8 @@ public final class ControllerIsrProposer implements IsrProposer {
   }
 
   @Override
-  public CompletableFuture<?> report(ReportLoss loss) {
-    return losses.apply(loss);
+  public CompletableFuture<?> reportLoss(TopicPartitionId partition, int leaderEpoch) {
+    return losses.apply(new ReportLoss(partition.topicId(), partition.partition(), leaderEpoch));
   }
 
   @Override
