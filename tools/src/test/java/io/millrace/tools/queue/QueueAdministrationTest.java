@@ -172,7 +172,7 @@ class QueueAdministrationTest {
         .contains("queue purge")
         .doesNotContain("users remove");
     assertThat(node.run("queue send first x --delay 30d").err())
-        .contains("1 record to")
+        .contains("first-0 refused the record")
         .containsOnlyOnce("share.delay.max.ms");
   }
 
