@@ -177,7 +177,7 @@ public final class ConsumerBuilder<K, V> extends ClientBuilder<ConsumerBuilder<K
       case "max.poll.records" -> maxPollRecords = value.integer();
       case "fetch.buffer.memory" -> fetchBufferMemory = value.number();
       case "check.crcs" -> checkCrcs = value.flag();
-      case "client.rack" -> clientRack = value.text();
+      case "client.rack" -> clientRack = value.text().strip();
       case "group.id" -> groupId = value.text();
       case "group.instance.id" -> groupInstanceId = value.text();
       case "group.remote.assignor" -> groupRemoteAssignor = value.text();

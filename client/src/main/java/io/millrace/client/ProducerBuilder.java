@@ -32,6 +32,8 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
   private int maxRequestSize = 1 << 20;
   private int maxInFlight = 5;
   private Partitioner partitioner = Partitioners.keyHash();
+  private String clientRack = "";
+  private boolean rackAware;
   private @Nullable String transactionalId;
   private Duration transactionTimeout = Duration.ofMinutes(1);
 
@@ -127,6 +129,22 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
     return this;
   }
 
+  /** The rack of this client, for {@link #rackAware}. */
+  public ProducerBuilder<K, V> clientRack(String rack) {
+    clientRack = rack;
+    return this;
+  }
+
+  /**
+   * Whether records without a key go only to partitions whose leader is in {@link #clientRack}. If
+   * a topic has no such partition, they go to all that have a leader. Partitions fill unevenly
+   * unless the producers of each rack send about as much. Default: no.
+   */
+  public ProducerBuilder<K, V> rackAware(boolean on) {
+    rackAware = on;
+    return this;
+  }
+
   /**
    * Makes the producer send all records in transactions; see {@link Producer#transaction}. The id
    * names an instance of the application. When the instance starts again, the new producer aborts
@@ -176,6 +194,8 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
       case "delivery.timeout.ms" -> deliveryTimeout = value.millis();
       case "max.request.size" -> maxRequestSize = value.integer();
       case "max.in.flight.requests.per.connection" -> maxInFlight = value.integer();
+      case "client.rack" -> clientRack = value.text().strip();
+      case "partitioner.rack.aware" -> rackAware = value.flag();
       case "transactional.id" -> transactionalId = value.text();
       case "transaction.timeout.ms" -> transactionTimeout = value.millis();
       default -> {
@@ -210,7 +230,9 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
         transactionalId,
         transactionTimeout,
         Math.max(batchSize, Math.min(maxBatchSize, maxRequestSize)),
-        compressionLevels);
+        compressionLevels,
+        clientRack,
+        rackAware);
   }
 
   /**

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *     batchSize} until it is sent; has an effect only with idempotence
  * @param compressionLevels {@code compression.gzip.level}, {@code compression.lz4.level} and {@code
  *     compression.zstd.level}; a codec that is left out uses its default
+ * @param clientRack {@code client.rack}: the rack of this client; empty if it has none
+ * @param rackAware {@code partitioner.rack.aware}: records that may go to any partition go to those
+ *     with a leader in {@code clientRack}, if there are any
  */
 public record ProducerConfig(
     ClientConfig client,
@@ -44,7 +47,48 @@ public record ProducerConfig(
     @Nullable String transactionalId,
     Duration transactionTimeout,
     int maxBatchSize,
-    Map<CompressionType, Integer> compressionLevels) {
+    Map<CompressionType, Integer> compressionLevels,
+    String clientRack,
+    boolean rackAware) {
+
+  /** Settings without a rack. */
+  public ProducerConfig(
+      ClientConfig client,
+      Acks acks,
+      boolean idempotence,
+      Duration linger,
+      int batchSize,
+      CompressionType compression,
+      long bufferMemory,
+      Duration maxBlock,
+      Duration deliveryTimeout,
+      int maxRequestSize,
+      int maxInFlight,
+      Partitioner partitioner,
+      @Nullable String transactionalId,
+      Duration transactionTimeout,
+      int maxBatchSize,
+      Map<CompressionType, Integer> compressionLevels) {
+    this(
+        client,
+        acks,
+        idempotence,
+        linger,
+        batchSize,
+        compression,
+        bufferMemory,
+        maxBlock,
+        deliveryTimeout,
+        maxRequestSize,
+        maxInFlight,
+        partitioner,
+        transactionalId,
+        transactionTimeout,
+        maxBatchSize,
+        compressionLevels,
+        "",
+        false);
+  }
 
   /** Settings with the default compression levels. */
   public ProducerConfig(
@@ -171,6 +215,10 @@ public record ProducerConfig(
       throw new IllegalArgumentException(
           "enable.idempotence needs max.in.flight.requests.per.connection of at most 5, not "
               + maxInFlight);
+    }
+    if (rackAware && clientRack.isBlank()) {
+      throw new IllegalArgumentException(
+          "partitioner.rack.aware needs client.rack; set it to the broker.rack of the nearest brokers");
     }
     if (transactionalId != null && transactionalId.isEmpty()) {
       throw new IllegalArgumentException("transactional.id is empty");

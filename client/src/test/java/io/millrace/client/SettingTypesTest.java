@@ -51,7 +51,7 @@ class SettingTypesTest {
   private static ClientBuilder<?> builder(Client client) {
     ClientBuilder<?> builder =
         switch (client) {
-          case PRODUCER -> Producer.builder();
+          case PRODUCER -> Producer.builder().clientRack("east");
           case CONSUMER -> Consumer.builder().groupId("billing");
           case QUEUE -> Queue.builder("jobs");
           case ADMIN -> Admin.builder();
@@ -87,7 +87,10 @@ class SettingTypesTest {
         SAMPLES.getOrDefault(key.name, key.name.matches("compression.*level") ? "5" : "20000");
     return switch (key.type) {
       case STRING -> List.of(text);
-      case BOOLEAN -> List.of("false", false);
+      case BOOLEAN ->
+          key.name.equals("partitioner.rack.aware")
+              ? List.of("true", true)
+              : List.of("false", false);
       case SHORT -> List.of(text, Short.valueOf(text));
       case INT -> List.of(text, Integer.valueOf(text), " " + text);
       case LONG -> List.of(text, Integer.valueOf(text), Long.valueOf(text));

@@ -120,7 +120,8 @@ final class RecordSender {
     TopicRouter router = routers.get(record.topic);
     if (router == null) {
       long maxWait = Math.min(config.maxBlock().toNanos(), rules.deliveryNanos());
-      router = new TopicRouter(record.topic, config.partitioner(), random.split(), maxWait);
+      String rack = config.rackAware() ? config.clientRack() : null;
+      router = new TopicRouter(record.topic, config.partitioner(), rack, random.split(), maxWait);
       routers.put(record.topic, router);
       router.route(record, cluster.view(), routed, record.handedOverNanos);
       cluster.track(record.topic); // now the record waits, so the topic may be created

@@ -1,5 +1,6 @@
 package io.millrace.client.producer;
 
+import io.millrace.client.BrokerInfo;
 import io.millrace.client.MillraceException;
 import io.millrace.client.Partitioner;
 import io.millrace.client.cluster.ClusterView;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the partitions for the records of a topic. Records wait here, in order, while the topic
  * is unknown. Records without a partition or key go to the same partition until its batch is full,
- * and then to another one.
+ * and then to another one. A rack-aware producer prefers partitions with a leader in its rack.
  */
 @ConfinedTo("the producer's loop")
 final class TopicRouter {
@@ -29,6 +30,7 @@ final class TopicRouter {
 
   private final String topic;
   private final Partitioner partitioner;
+  private final @Nullable String preferredRack;
   private final SplittableRandom random;
   private final long maxWaitNanos;
   private final Deque<PendingRecord> waiting = new ArrayDeque<>();
@@ -46,9 +48,15 @@ final class TopicRouter {
     void refuse(PendingRecord record, MillraceException reason);
   }
 
-  TopicRouter(String topic, Partitioner partitioner, SplittableRandom random, long maxWaitNanos) {
+  TopicRouter(
+      String topic,
+      Partitioner partitioner,
+      @Nullable String preferredRack,
+      SplittableRandom random,
+      long maxWaitNanos) {
     this.topic = topic;
     this.partitioner = partitioner;
+    this.preferredRack = preferredRack;
     this.random = random;
     this.maxWaitNanos = maxWaitNanos;
   }
@@ -139,7 +147,7 @@ final class TopicRouter {
       target.refuse(record, noSuchPartition(record.partition, known));
       return true;
     }
-    send(record, known, target);
+    send(record, view, known, target);
     return true;
   }
 
@@ -154,7 +162,7 @@ final class TopicRouter {
             + partition);
   }
 
-  private void send(PendingRecord record, TopicView known, Target target) {
+  private void send(PendingRecord record, ClusterView view, TopicView known, Target target) {
     if (record.partition != PendingRecord.NO_PARTITION) {
       target.accept(record, record.partition);
       return;
@@ -173,7 +181,7 @@ final class TopicRouter {
     }
     if (chosen == Partitioner.ANY) {
       if (sticky == NONE || sticky >= known.partitionCount()) {
-        sticky = chooseSticky(known);
+        sticky = chooseSticky(view, known);
       }
       record.partition = sticky;
       if (target.accept(record, sticky)) {
@@ -197,14 +205,28 @@ final class TopicRouter {
     }
   }
 
-  private int chooseSticky(TopicView known) {
+  private int chooseSticky(ClusterView view, TopicView known) {
     List<PartitionView> led = new ArrayList<>();
+    List<PartitionView> local = new ArrayList<>();
     for (PartitionView partition : known.partitions()) {
       if (partition.leader() != TopicView.NO_LEADER) {
         led.add(partition);
+        if (isInPreferredRack(view, partition.leader())) {
+          local.add(partition);
+        }
       }
     }
-    @Nullable PartitionView any = led.isEmpty() ? null : led.get(random.nextInt(led.size()));
-    return any == null ? random.nextInt(known.partitionCount()) : any.partition();
+    List<PartitionView> choices = local.isEmpty() ? led : local;
+    return choices.isEmpty()
+        ? random.nextInt(known.partitionCount())
+        : choices.get(random.nextInt(choices.size())).partition();
+  }
+
+  private boolean isInPreferredRack(ClusterView view, int brokerId) {
+    if (preferredRack == null) {
+      return false;
+    }
+    BrokerInfo broker = view.brokers().get(brokerId);
+    return broker != null && preferredRack.equals(broker.rack());
   }
 }
