@@ -1,5 +1,6 @@
 package io.millrace.config;
 
+import io.millrace.api.Internal;
 import io.millrace.log.LogConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -231,6 +232,14 @@ public final class TopicConfigs {
           "How far in the future a record's deliver-at header may be. With"
               + " share.headers.enable, records are kept this much longer than retention.ms.");
 
+  @Internal
+  public static final ConfigKey<Boolean> RELAY =
+      ConfigKey.bool(
+          "remote.relay.enable",
+          false,
+          "Followers in other racks get the records through remote.storage.url. That saves traffic"
+              + " between racks, but writes take about a second.");
+
   private static final List<TopicConfigKey> ALL = declare();
 
   private TopicConfigs() {}
@@ -346,6 +355,7 @@ public final class TopicConfigs {
     works(keys, TierKeys.COPY_LAG_BYTES, "log.remote.copy.lag.bytes");
     keys.add(new TopicConfigKey(TierKeys.COPY_DISABLE, null, true));
     keys.add(new TopicConfigKey(TierKeys.DELETE_ON_DISABLE, null, true));
+    keys.add(new TopicConfigKey(RELAY, null, true));
     SchemaValidation.KEYS.forEach(key -> keys.add(new TopicConfigKey(key, null, true)));
     KafkaTopicKeys.addTo(keys);
     return List.copyOf(keys);

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
 import io.millrace.log.LogConfig;
 
 /** The settings of a topic that matter to its replicas. Any thread; cheap. */
@@ -18,6 +19,12 @@ public interface PartitionConfigSource {
 
   /** {@code unclean.leader.election.enable}. */
   boolean uncleanLeaderElection(String topic);
+
+  /** {@code remote.relay.enable}. */
+  @Internal
+  default boolean isRelayed(String topic) {
+    return false;
+  }
 
   /** The settings of the topic's logs. */
   LogConfig logConfig(String topic);

@@ -38,6 +38,7 @@ public final class TopicSettings implements PartitionConfigSource {
    * @param takesDeadLetters whether share groups may write their dead letters here
    * @param maxMessageBytes the largest batch of a client; dead letters may be larger
    * @param schemaValidation null if the schema ids of records are not checked
+   * @param isRelayed whether followers in other racks get the records through the object store
    */
   public record Settings(
       LogConfig log,
@@ -51,9 +52,10 @@ public final class TopicSettings implements PartitionConfigSource {
       long shareDelayMaxMs,
       boolean takesDeadLetters,
       int maxMessageBytes,
-      @Internal @Nullable SchemaValidation schemaValidation) {
+      @Internal @Nullable SchemaValidation schemaValidation,
+      @Internal boolean isRelayed) {
 
-    /** Without schema validation. */
+    /** Without schema validation and the relay. */
     public Settings(
         LogConfig log,
         int minInSyncReplicas,
@@ -78,7 +80,8 @@ public final class TopicSettings implements PartitionConfigSource {
           shareDelayMaxMs,
           takesDeadLetters,
           maxMessageBytes,
-          null);
+          null,
+          false);
     }
 
     /** With the log's limit for all batches. */
@@ -208,6 +211,12 @@ public final class TopicSettings implements PartitionConfigSource {
     return of(topic).uncleanLeaderElection();
   }
 
+  @Internal
+  @Override
+  public boolean isRelayed(String topic) {
+    return of(topic).isRelayed();
+  }
+
   @Override
   public LogConfig logConfig(String topic) {
     return of(topic).log();
@@ -287,7 +296,8 @@ public final class TopicSettings implements PartitionConfigSource {
         values.get(TopicConfigs.SHARE_DELAY_MAX_MS),
         values.get(TopicConfigs.DEAD_LETTERS_ENABLED),
         values.get(TopicConfigs.MAX_MESSAGE_BYTES),
-        SchemaValidation.of(values));
+        SchemaValidation.of(values),
+        values.get(TopicConfigs.RELAY));
   }
 
   /**
