@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a consumer's dead letters. The producer starts with the first letter. Thread-safe. */
 class DeadLetterProducer {
-  /** High, so that the topic decides how large a letter may be. */
+  /** This limit is high, so that only the topic's own limit can refuse a dead letter. */
   private static final int MAX_LETTER_BYTES = 64 << 20;
 
   /** How long a letter waits for its topic. Short, because a close or a rebalance waits too. */
@@ -39,7 +39,10 @@ class DeadLetterProducer {
     return producer.trySend(letter);
   }
 
-  /** Letters are compressed, because the original may have fit into its topic only that way. */
+  /**
+   * Dead letters are compressed, because the original record may have fit into its topic only in a
+   * compressed batch.
+   */
   private ProducerConfig config() {
     return new ProducerConfig(
         client,

@@ -458,7 +458,7 @@ final class GroupReader {
    */
   void commitAhead(LeaveDeadline deadline) {
     if (config.autoCommit() && !group.isLost()) {
-      // The last commit repeats these offsets, and reports a failure.
+      // A failure is ignored here, because the final commit repeats these offsets and reports it.
       commit(news(assignment.partitions()), Math.max(0, deadline.endNanos() - now()))
           .exceptionally(TaskFailures::reportIfBug);
     }

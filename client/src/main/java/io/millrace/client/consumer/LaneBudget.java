@@ -27,7 +27,7 @@ final class LaneBudget {
     return waitingForThreads < limit;
   }
 
-  /** The lane gets records until they have this size. */
+  /** How many more bytes of records may be queued in this lane now. */
   long allowance(ProcessingLane<?, ?> lane) {
     long least = admitsIdleLanes() && lane.isIdle() ? 1 : 0;
     return Math.max(least, Math.min(limit - queued, laneLimit - lane.queuedBytes()));

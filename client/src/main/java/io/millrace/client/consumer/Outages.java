@@ -44,7 +44,10 @@ public final class Outages {
         || Arrays.stream(failure.getSuppressed()).anyMatch(OutageException.class::isInstance);
   }
 
-  /** Not every {@code IOException}: parsers throw them for bad data. */
+  /**
+   * Whether a connection has failed. Other {@code IOException}s do not count, because parsers throw
+   * them for bad data.
+   */
   private static boolean isOfTheNetwork(Throwable failure) {
     return failure instanceof SocketException
         || failure instanceof SocketTimeoutException

@@ -127,7 +127,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
             runtime,
             new EventQueue(),
             new IdleThreadExecutor(config.client().clientId() + "-group"),
-            // A partition has at most one waiting task.
+            // This queue needs no bound, because a partition has at most one waiting task.
             new IdleThreadExecutor(config.client().clientId() + "-handler", 1, Integer.MAX_VALUE),
             new DeadLetterProducer(config.client())));
   }

@@ -108,10 +108,11 @@ final class ProcessingLane<K, V> {
   private final AtomicLong offered = new AtomicLong(); // written by the pump
   private long offeredBytes; // used only by the pump
 
-  // Written by the turn, or on the end of a dead letter's write, which keeps turns away.
+  // These three are written by the running turn, or when the write of a dead letter ends. No turn
+  // runs during that write, so there is only one writer at a time.
   private final AtomicLong finished = new AtomicLong();
   private final AtomicLong finishedBytes = new AtomicLong();
-  private volatile Position processed; // also by the pump, while idle
+  private volatile Position processed; // the pump also writes this while the lane is idle
 
   /** The offer that is being worked on. Its records before {@link #index} are finished and null. */
   private List<@Nullable ConsumerRecord<byte[], byte[]>> offer = List.of();
@@ -122,7 +123,10 @@ final class ProcessingLane<K, V> {
   /** The deserialized forms of the first records. */
   private ArrayDeque<ConsumerRecord<K, V>> decoded = new ArrayDeque<>(0);
 
-  /** Whether a failed attempt has used up the first record's entry in {@link #decoded}. */
+  /**
+   * Whether the first record must be deserialized again, because a failed attempt has used its
+   * entry in {@link #decoded}.
+   */
   private boolean lacksFirst;
 
   /**
@@ -137,7 +141,10 @@ final class ProcessingLane<K, V> {
   private volatile boolean paused;
   private volatile Awaited awaited = Awaited.NOTHING;
 
-  /** Set before {@link #stopped} is read, so either the turn or {@link #stop} sees the other. */
+  /**
+   * The thread that runs a turn now. A turn sets this field before it reads {@link #stopped}, so
+   * either the turn sees the stop, or {@link #stop} sees the turn.
+   */
   private volatile @Nullable Thread handlingThread;
 
   ProcessingLane(PartitionCursor cursor, Setup<K, V> setup, Owner owner) {
@@ -296,7 +303,9 @@ final class ProcessingLane<K, V> {
     comesNext(first());
     int end = Math.min(offer.size(), index + (lacksFirst ? 1 : GROUP_RECORDS));
     if (decoded.isEmpty()) {
-      decoded = new ArrayDeque<>(end - index); // a new one, for the same reason as in offers
+      // A long-lived queue would make the garbage collector's write barrier cost time for each
+      // record.
+      decoded = new ArrayDeque<>(end - index);
     }
     Throwable failure = null;
     setup.decoding().lock();
@@ -368,7 +377,7 @@ final class ProcessingLane<K, V> {
       }
       case RETRY -> backOff(current);
       case SKIP -> finishFirst();
-      case WRITE_LETTER -> {} // the turn's next step
+      case WRITE_LETTER -> {} // the next step of the turn writes the dead letter
     }
   }
 

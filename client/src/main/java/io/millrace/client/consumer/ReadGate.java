@@ -142,7 +142,10 @@ final class ReadGate {
     return closed;
   }
 
-  /** Whether a close has begun its last call, or has ended. Under the lock. */
+  /**
+   * Whether a close has begun its last call to the consumer, or has ended. The caller holds the
+   * lock.
+   */
   boolean isClosing() {
     return closing;
   }

@@ -290,7 +290,10 @@ final class Readers<K, V> {
     private @Nullable ConsumerRecord<K, V> delivering;
     private @Nullable Thread deliverer;
 
-    /** The record's cursor. If the partition comes back, other members may have read further. */
+    /**
+     * The generation of the cursor that the record was read from. If the partition is revoked and
+     * assigned again, the generation differs, and other members may have read further.
+     */
     private long generation;
 
     private @Nullable CompletableFuture<Void> awaited;
@@ -298,7 +301,9 @@ final class Readers<K, V> {
     /** Whether the spare thread is serving the group. It releases the lock for the listener. */
     private boolean hasStandIn;
 
-    /** Whether the subscription has asked for a record meanwhile. */
+    /**
+     * Whether the subscription has asked for a record while the spare thread was serving the group.
+     */
     private boolean wasTurnedAway;
 
     /** Serves the group on the spare thread, while the executor or {@code onNext} is busy. */
@@ -338,14 +343,20 @@ final class Readers<K, V> {
       }
     }
 
-    /** A member that was removed while {@code onNext} hangs joins again only after it returns. */
+    /**
+     * Whether the spare thread may serve the group now. A member that the group has removed while
+     * {@code onNext} hangs must not join again until {@code onNext} returns.
+     */
     private boolean mayStandIn() {
       return group != null
           && !group.hasListenerRunning()
           && (delivering == null || !group.isLost());
     }
 
-    /** Completes the last record and serves the group. Returns whether a record may follow. */
+    /**
+     * Marks the last record as delivered, and handles the group's events. Returns whether the next
+     * record may be read.
+     */
     private boolean advance() {
       delivered();
       if (isOver()) {

@@ -55,7 +55,10 @@ final class RecordProcessing<K, V>
     /** Whether the partition is still assigned, and no seek has replaced the cursor. */
     boolean isCurrent(PartitionCursor cursor);
 
-    /** The bytes of a partition's next record. A failure repeats until it is {@link #reported}. */
+    /**
+     * Reads a partition's next record without deserializing it. Each call throws the same failure
+     * until that failure is {@link #reported}.
+     */
     @Nullable ConsumerRecord<byte[], byte[]> next(PartitionCursor cursor);
 
     /** The application gets this failure. */
@@ -80,7 +83,7 @@ final class RecordProcessing<K, V>
   /** The order of the turns is kept here, because some executors run their newest task first. */
   private final Queue<ProcessingLane<?, ?>> turns = new ConcurrentLinkedQueue<>();
 
-  /** The changes that the running pump has not seen yet, and 0 while it does not run. */
+  /** Counts the changes that the running pump has yet to look at; 0 while no pump runs. */
   private final AtomicInteger work = new AtomicInteger();
 
   private final AtomicBoolean isPumpQueued = new AtomicBoolean();
@@ -269,8 +272,8 @@ final class RecordProcessing<K, V>
         bytes += RecordDecoder.sizeOf(record);
       }
     } catch (RuntimeException | Error unreadable) {
-      // The application will seek past the bad batch, so the records before it come first. The
-      // pump meets the failure again when they are handled.
+      // The application will seek past the bad batch, so the records before that batch must be
+      // handled first. Once they are, the pump reads the batch again and throws then.
       if (taken.isEmpty() && lane.isIdle()) {
         throw unreadable;
       }
@@ -338,7 +341,8 @@ final class RecordProcessing<K, V>
     if (stopping) {
       endIfQuiet();
     } else {
-      somethingChanged(); // a later lane of the partition may wait for this one
+      // A new lane for the same partition may be waiting for this lane to finish.
+      somethingChanged();
     }
   }
 

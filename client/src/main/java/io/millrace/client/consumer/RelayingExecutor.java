@@ -25,7 +25,7 @@ final class RelayingExecutor implements Executor {
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Whose tasks these are. */
+  /** The reader whose tasks this executor passes on. */
   interface Reader {
     boolean hasEnded();
 
@@ -139,7 +139,10 @@ final class RelayingExecutor implements Executor {
   private final class Submission implements Runnable {
     private final Runnable task;
 
-    /** Null after the submission. Not volatile: no value of it equals another thread. */
+    /**
+     * The thread that is submitting the task; null afterwards. The field need not be volatile,
+     * because a stale value never equals the thread of the executor that reads it.
+     */
     private @Nullable Thread submitter = Thread.currentThread();
 
     Submission(Runnable task) {

@@ -27,15 +27,19 @@ final class SpareThread {
     this.patienceNanos = patienceNanos;
   }
 
-  /** Sets the work of a new reader. It may run at the same time as that reader's own tasks. */
+  /**
+   * Sets what the spare thread does for a new reader. That work may run at the same time as the
+   * reader's own tasks.
+   */
   void standBy(Runnable newWork) {
     work = newWork;
     served();
   }
 
   /**
-   * Work waits for the executor. It runs on the spare thread unless {@link #served} follows in
-   * time. Once the executor is late, further work does not wait for it.
+   * Notes that the group has work for the executor. The spare thread does that work unless {@link
+   * #served} is called in time. While the executor stays late, further work goes to the spare
+   * thread at once.
    */
   void expect() {
     waitingSince.compareAndSet(NOT_WAITING, runtime.clock().monotonicNanos());

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * and closes them. They are not called for null, which stays null.
  */
 public final class KafkaSerdes {
-  /** A refused login, a timeout and a rate limit. */
+  /**
+   * The HTTP statuses below 500 that mean an outage: a refused login, a timeout and a rate limit.
+   */
   private static final Set<Integer> OUTAGE_STATUSES = Set.of(401, 403, 408, 429);
 
   private KafkaSerdes() {}

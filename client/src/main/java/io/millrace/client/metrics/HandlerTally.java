@@ -28,7 +28,8 @@ public final class HandlerTally {
   }
 
   /**
-   * How many records may share the next {@link #addTime}. Listeners get the time of each record.
+   * How many records the next {@link #addTime} may cover. Listeners need the time of each record,
+   * so with listeners the answer is 1.
    */
   public int recordsPerTiming() {
     return isQuick && !meters.hasListeners() ? QUICK_RECORDS : 1;

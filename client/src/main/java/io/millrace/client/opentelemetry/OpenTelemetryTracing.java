@@ -66,7 +66,8 @@ public final class OpenTelemetryTracing {
               })
           .exceptionally(TaskFailures::reportIfBug);
       List<RecordHeader> headers = new ArrayList<>(record.headers());
-      headers.removeIf(header -> propagator.fields().contains(header.key())); // of an earlier hop
+      // A forwarded record may still have the trace headers of its earlier send.
+      headers.removeIf(header -> propagator.fields().contains(header.key()));
       propagator.inject(
           Context.current().with(span),
           headers,

@@ -76,7 +76,8 @@ public record BrokerRooms(Map<Integer, Room> byBroker, int diskLimit) {
         return Room.UNKNOWN;
       }
       logBytes += directory.sizes().values().stream().mapToLong(size -> size).sum();
-      // Directories with identical sizes share a file system, unless they are on new disks.
+      // Directories with identical sizes probably share a file system. Nearly empty ones count
+      // separately, because new disks of one model have identical sizes too.
       if (one.usableBytes > one.totalBytes / 10 * 9 || !fileSystems.contains(one)) {
         fileSystems.add(one);
       }

@@ -20,8 +20,8 @@ public final class Passwords {
               + "|jaas\\.config|user\\.info|header\\.authorization|sas-token\\..+|\\.sse\\.key)$");
 
   /**
-   * A name that may belong to a secret: it goes on after a telling word, for example with the name
-   * of an account, or it ends in a word such as "key".
+   * Matches the names of settings that may hold a secret. Such a name has a secret's word followed
+   * by more, for example by the name of an account, or ends in a word such as "key".
    */
   private static final Pattern DOUBTFUL_KEY =
       Pattern.compile("(?i)(" + SECRET_WORD + "|[._-]sas)[._-]|[._-](key|pass|pwd|authorization)$");
