@@ -73,7 +73,9 @@ public record DirectoryStatus(
    */
   public boolean hasRoomAgain() {
     long needed = space.reserveBytes() > 0 ? space.minimumBytes() : reserveBytes();
-    return full && (totalBytes == 0 || usableBytes >= needed); // without a size, only a try tells
+    // If the file system reports no size, only an attempt to open the directory shows whether it
+    // has room.
+    return full && (totalBytes == 0 || usableBytes >= needed);
   }
 
   /** The space that background work must leave free; see {@link #hasRoomAgain}. */

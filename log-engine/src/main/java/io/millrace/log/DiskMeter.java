@@ -39,20 +39,20 @@ public final class DiskMeter {
 
   private static final long SLOW_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A producer whose records make smaller passes than this keeps up, even with slow flushes. */
+  /** Smaller flush passes cause no pressure: their producers keep up even if flushes are slow. */
   private static final int LARGE_PASS_BYTES = 64 << 10;
 
   /** With this factor, the pressure settles where slow passes take a tenth of the time. */
   private static final int PRESSURE_PER_SLOW_PASS = 10;
 
-  /** Records queue behind a pass that takes this long, however few bytes it has. */
+  /** A flush pass that takes this long counts as a queue for the disk, however few bytes it has. */
   private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** Work that yields fully rests this many times as long as it runs. */
   private static final int MAX_REST_FACTOR = 3;
 
   /**
-   * What is known at the beginning of a window.
+   * The state of the disk at the beginning of one window of {@link Headroom}.
    *
    * @param isStalled whether producers waited throughout the window before, and got no answer
    */
@@ -140,7 +140,10 @@ public final class DiskMeter {
     return saturation.second();
   }
 
-  /** The usual second if the disk has been saturated for a while, and otherwise null. */
+  /**
+   * The throughput of an average saturated second, if the disk has been saturated for a while;
+   * otherwise null.
+   */
   public @Nullable DiskThroughput lastingSaturation() {
     advance();
     Saturation now = saturation;
@@ -167,7 +170,8 @@ public final class DiskMeter {
     if (now - end >= 0) {
       long wallMillis = clock.wallMillis();
       long number = Headroom.windowAt(wallMillis);
-      // One more millisecond ensures that the wall clock is in the next window by then.
+      // The extra millisecond ensures that the wall clock has entered the next window when this one
+      // ends.
       long millisLeft = (number + 1) * Headroom.WINDOW_MILLIS - wallMillis + 1;
       if (windowEndNanos.compareAndSet(end, now + TimeUnit.MILLISECONDS.toNanos(millisLeft))) {
         beginWindow(number, now);
@@ -184,7 +188,8 @@ public final class DiskMeter {
     window = new Window(number, headroom, waits, last.hadWaiting() && waits && writes == 0);
 
     long nanos = now - secondBeganNanos;
-    if (nanos > SECOND_NANOS / 10 * 9) { // four windows, of which the first may have begun late
+    // A second has four windows. The first may have begun late, so nine tenths of a second suffice.
+    if (nanos > SECOND_NANOS / 10 * 9) {
       secondBeganNanos = now;
       var second =
           new DiskThroughput(

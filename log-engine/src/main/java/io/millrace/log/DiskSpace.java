@@ -80,7 +80,7 @@ public final class DiskSpace {
     erasingBytes.addAndGet(bytes);
   }
 
-  /** The room as of the last measurement, without the logs. */
+  /** The disk's room at the last measurement, with the size of the logs given as 0. */
   public Room room() {
     return room(measuredTotalBytes, measuredUsableBytes, 0);
   }

@@ -25,12 +25,18 @@ public record Headroom(long window, boolean isLight, long latestNanos, long usua
   private static final int WINDOWS_PER_CYCLE = 40;
   private static final int WINDOWS_PER_LULL = 4;
 
-  /** A single window without completed writes can also mean that the writes are very slow. */
+  /**
+   * A disk counts as unused after this many windows without a completed write. One such window
+   * could also mean that writes are very slow.
+   */
   private static final int WINDOWS_UNTIL_UNUSED = 4;
 
   private static final long LIGHT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(WINDOW_MILLIS) / 2;
 
-  /** Producers that saturate a broker have a high latency. Doubling it would halve their rate. */
+  /**
+   * How far moves may raise the latency at most. Producers that saturate a broker have a high
+   * latency already, and doubling it would halve their rate.
+   */
   private static final long MAX_RISE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   public static long windowAt(long wallMillis) {
@@ -48,10 +54,13 @@ public record Headroom(long window, boolean isLight, long latestNanos, long usua
     }
     long mean = nanos / writes;
     long usual = ended / WINDOWS_PER_CYCLE == window / WINDOWS_PER_CYCLE ? usualNanos : 0;
-    if (isLull(ended) && isLull(ended - 1)) { // earlier fetches still delay the first window
+    // The first window of a lull does not count, because earlier fetches of moves still delay
+    // writes.
+    if (isLull(ended) && isLull(ended - 1)) {
       usual = usual == 0 ? mean : (usual + mean) / 2;
     }
-    // A load that the lull has made light must not end the lull.
+    // A load cannot become light during a lull. Slower moves may be the only reason for the lower
+    // latency, and a light load would let them speed up before the lull has ended.
     return new Headroom(
         ended, nanos <= LIGHT_WAIT_NANOS && (isLight || !isLull(ended)), mean, usual);
   }

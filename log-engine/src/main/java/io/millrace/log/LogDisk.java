@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 /** The online log directories on one file system. */
 @Internal
 public record LogDisk(List<DirectoryStatus> directories) {
-  /** The controller gives a broker fewer new replicas than this at a time. */
+  /**
+   * How many future replicas to consider. The controller gives a broker fewer than this at a time.
+   */
   private static final int REPLICAS_AT_A_TIME = 20;
 
   public LogDisk {
@@ -70,7 +72,10 @@ public record LogDisk(List<DirectoryStatus> directories) {
         .orElseThrow();
   }
 
-  /** Elastic file systems report the largest number. */
+  /**
+   * Adds without an overflow, because elastic file systems report the largest long as their free
+   * space.
+   */
   private static long plus(long usableBytes, long bytes) {
     return Math.min(usableBytes, Long.MAX_VALUE - bytes) + bytes;
   }

@@ -296,7 +296,10 @@ public interface PartitionLog {
   @Internal
   default void followRemovedTombstones(long end) {}
 
-  /** The same for {@link #compactedEnd}, or for an offset that is known not to be below it. */
+  /**
+   * Takes over the {@link #compactedEnd} of the log that this log copies, or an offset that is
+   * known not to be below that end.
+   */
   @Internal
   default void followCompactedEnd(long end) {}
 

@@ -20,7 +20,11 @@ record Saturation(
   private static final DiskThroughput IDLE = new DiskThroughput(0, 0, 0, 0, false);
   static final Saturation NONE = new Saturation(IDLE, 0, IDLE, 0, false);
 
-  /** Equal replicas take turns at holding up producers, so no disk has a queue all the time. */
+  /**
+   * A disk is saturated if records queue for this share of the time. The share is low because
+   * equally fast replicas take turns at holding up producers, so no single disk has a queue all the
+   * time.
+   */
   private static final double SATURATED_SHARE = 0.5;
 
   /** Below this rate, a queue comes from a stall or from new logs, and not from the records. */

@@ -85,7 +85,10 @@ final class Checkpointer {
     return last;
   }
 
-  /** The size counts only after a clean stop, which gathers all entries again. */
+  /**
+   * Ignores the size of the logs. A start uses the size only after a clean stop, which writes all
+   * entries again.
+   */
   private static boolean hasSameOffsets(
       OffsetsCheckpoint.Entry one, OffsetsCheckpoint.Entry other) {
     return one.id().equals(other.id())

@@ -47,7 +47,8 @@ final class CleanerWorker {
   private static final long RETRY_MS = 600_000;
 
   /**
-   * The same on a disk that needs the space, where other logs may soon make room for a cleaning.
+   * The shorter pause on a disk that needs the space, where other logs may soon make room for a
+   * cleaning.
    */
   private static final long URGENT_RETRY_MS = 30_000;
 

@@ -157,13 +157,13 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   /**
-   * As the other methods of this name.
+   * Opens the logs like the other {@code open} methods, and also takes the outdated directories.
    *
    * @param outdated directories whose replicas were rebuilt elsewhere, with the reason. They are
    *     offline, but no replica waits for them
    */
   @Internal
-  @SuppressWarnings("InconsistentOverloads") // the two kinds of directories belong together
+  @SuppressWarnings("InconsistentOverloads") // "outdated" belongs beside "unusable"
   public static LogManager open(
       LogManagerConfig config,
       List<LogDirectory> directories,

@@ -458,7 +458,10 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
     checkpointer.write(gatherCheckpoint());
   }
 
-  /** Lets the checkpoints begin with the logs that a start has found, without a write. */
+  /**
+   * Gathers the first checkpoint from the logs that the start has found, without writing it to the
+   * disk.
+   */
   void adoptCheckpoint() {
     gatherCheckpoint();
   }

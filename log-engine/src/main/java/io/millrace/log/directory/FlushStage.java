@@ -254,7 +254,7 @@ final class FlushStage {
     dirty.add(log);
   }
 
-  @SuppressWarnings("ReferenceEquality") // each second is a new object
+  @SuppressWarnings("ReferenceEquality") // the meter creates a new object for each second
   private void tune() {
     DiskThroughput second = meter.lastSecond();
     if (second == tunedAfter) {
@@ -357,7 +357,10 @@ final class FlushStage {
     }
   }
 
-  /** A commit on the append loop. If the journal is in use, a flush loop waits for it instead. */
+  /**
+   * Commits the journal on the append loop. If another thread is using the journal, a flush loop
+   * waits for that thread and commits instead.
+   */
   private final class InlineCommit implements FlushPass.Listener {
     private final Outcome outcome;
     private boolean committed;

@@ -18,8 +18,9 @@ enum FlushStrategy {
   private static final int TINY_WRITE_BYTES = 8 << 10;
 
   /**
-   * The five default batches that a producer can have in flight. With a lower limit, each stall
-   * would end in a flush of the file, which also writes all that was journaled before.
+   * Writes up to this size go to the journal. The size equals the five default batches that a
+   * producer can have in flight, and that arrive together after a stall. With a lower limit, each
+   * stall would end in a flush of the segment, which also writes all that was journaled before.
    */
   private static final int SMALL_WRITE_BYTES = 80 << 10;
 

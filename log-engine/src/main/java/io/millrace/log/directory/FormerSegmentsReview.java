@@ -133,7 +133,10 @@ final class FormerSegmentsReview {
     }
   }
 
-  /** Records before the log start were deleted or uploaded, unless they are of another history. */
+  /**
+   * Whether a former batch is no longer needed, because the rebuilt log has it. A batch before the
+   * log start was deleted or uploaded, unless its epoch suggests that the leader never had it.
+   */
   private boolean logHas(LastBatch batch) {
     return batch.end() <= log.logStartOffset()
         ? expiry.apply(batch.epoch()) != null
@@ -192,7 +195,10 @@ final class FormerSegmentsReview {
     return own;
   }
 
-  /** An undelete cuts the run at its damage, and sets the intact batches after that aside. */
+  /**
+   * Sets aside a run of segments as a log of its own. If the run is damaged, an undelete later cuts
+   * it at the damage, and sets aside the intact batches that follow.
+   */
   private void setAside(String directory, Run run) throws IOException {
     Expiry keptExpiry = expiry.apply(run.last().epoch());
     long end = run.last().end();

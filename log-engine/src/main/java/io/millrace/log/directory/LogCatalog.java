@@ -678,11 +678,14 @@ final class LogCatalog {
     }
     try {
       OffsetsCheckpoint.Entry known = setAsideLogs.entryOf(aside, id);
-      checkpointer.store(known); // before the rename, which drops the offsets in the name
+      // The entry must be durable before the rename, because until then only the directory's name
+      // has the offsets.
+      checkpointer.store(known);
       setAsideLogs.moveBack(aside, id);
       LogRecovery.RecoveredLog recovered = recover(known, logConfig, setAsideLogs.salvageOf(aside));
-      // Only a deleted topic keeps its configs. Any other log may have gaps from a compaction.
-      // Only an end beyond the noted one points to a damaged offset.
+      // A gap before the last batch can come from compaction or from a damaged offset. Only a
+      // deleted topic keeps the configs that say whether it was compacted. For any other log, the
+      // gap counts as damage only if the log ends beyond the end in its note.
       long notedEnd = aside.note().endOffset();
       boolean isEndConfirmed =
           aside.reason() != Reason.DELETED && (notedEnd == 0 || notedEnd >= recovered.logEnd());

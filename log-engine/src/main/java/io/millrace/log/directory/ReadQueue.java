@@ -29,7 +29,8 @@ final class ReadQueue {
   private static final int MAX_INTERVAL_IN_READS = 4;
 
   /**
-   * A read that hung with the disk would otherwise stop all consumers three times as long again.
+   * The longest interval between two reads. Without this limit, a read that hung with the disk
+   * would make all consumers wait three times as long again.
    */
   private static final double MAX_INTERVAL_NANOS = 1e9;
 
@@ -49,12 +50,16 @@ final class ReadQueue {
   private final Queue<PacedRead> waiting = new ConcurrentLinkedQueue<>();
 
   /**
-   * Counts a read after it was added, so the queue has at least this many. While it is positive,
-   * exactly one task or timer is on its way to start the first, and only that task removes reads.
+   * The number of waiting reads. A read is counted after it was added, so the queue has at least
+   * this many. While the count is positive, exactly one task or timer is pending that starts the
+   * first read, and only that task removes reads.
    */
   private final AtomicInteger count = new AtomicInteger();
 
-  /** Only that task uses this field. The count or an executor orders it before the next task. */
+  /**
+   * When the last read began. Only the one task that starts reads uses this field, and {@link
+   * #count} or an executor makes its value visible to the next such task.
+   */
   private long lastStartNanos;
 
   ReadQueue(
@@ -83,7 +88,10 @@ final class ReadQueue {
     return count.get();
   }
 
-  /** Returns whether more reads wait. If not, the next one starts a task of its own. */
+  /**
+   * Removes the first read, and returns whether more reads wait. If none does, the next {@link
+   * #add} starts a new task.
+   */
   private boolean removeFirst() {
     waiting.remove();
     return count.decrementAndGet() > 0;

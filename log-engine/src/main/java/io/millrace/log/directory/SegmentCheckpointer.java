@@ -31,7 +31,10 @@ final class SegmentCheckpointer {
   /** What a start may have to scan in all logs together, once the checkpoints have caught up. */
   private static final long MAX_TOTAL_BACKLOG_BYTES = 32 << 20;
 
-  /** Enough logs for a round that all get their turn within this many rounds, or two minutes. */
+  /**
+   * A round takes enough logs for every log to get its turn within this many rounds, or two
+   * minutes.
+   */
   private static final int ROUNDS_FOR_ALL_LOGS = 24;
 
   private static final int MIN_LOGS_TO_CATCH_UP = 256;

@@ -229,7 +229,8 @@ final class SetAsideLogs {
   }
 
   /**
-   * @param group logs of one topic get the same id only if they have the same group
+   * Derives a new topic id for a superseded log. The partitions of one topic get the same id, so
+   * that they can be undeleted together, but only if they have the same {@code group}.
    */
   private Uuid unusedId(TopicPartitionId id, String group) {
     for (int attempt = 0; ; attempt++) {
@@ -395,9 +396,9 @@ final class SetAsideLogs {
   }
 
   /**
-   * The checkpoint entry with which a log is recovered. The indexes show too what was flushed, and
-   * without a note every sealed segment counts as flushed. Otherwise old damage would pass for a
-   * torn write, and cut off the log.
+   * The checkpoint entry with which a set-aside log is recovered. Records count as flushed as far
+   * as the indexes reach or, if the log has lost its note, up to its last segment. Otherwise old
+   * damage would pass for a torn write, and the recovery would cut off the log there.
    */
   OffsetsCheckpoint.Entry entryOf(SetAsideDirectory log, TopicPartitionId id) throws IOException {
     boolean hasEntry = log.hasName() || log.reason() == Reason.DELETED;

@@ -128,7 +128,7 @@ final class TailCopy {
   private LogRead readInOneSegment(long from) {
     long boundary = Math.min(end, segmentAfter(from));
     LogRead read = log.read(from, STEP_BYTES, boundary, true);
-    // Compaction may have left no record before the boundary.
+    // If compaction has left no record before the boundary, continue in the next segment.
     return read instanceof LogRead.Data data && data.records().sizeInBytes() == 0
         ? log.read(from, STEP_BYTES, end, true)
         : read;

@@ -44,7 +44,8 @@ final class TruncationGroup {
   void add(String directory, boolean needsCheckpoint, Runnable then) {
     waiting.add(new Request(directory, needsCheckpoint, then));
     if (waiting.size() == 1) {
-      // The group stays open until the flush loop has finished its earlier work.
+      // Pass through the flush loop first, so that more requests can join the group while that loop
+      // finishes its earlier work.
       disk.run(() -> appendLoop.schedule(this::prepare, 0));
     }
   }

@@ -169,8 +169,9 @@ final class WriteBehind {
   }
 
   /**
-   * If this report of a failure is lost or too late, the next flush of the file fails too, so the
-   * journal keeps the records.
+   * Flushes the journaled bytes of a segment, and reports a failure to the append loop. If that
+   * report is lost or too late, the next flush of the file fails too, so the journal keeps the
+   * records.
    */
   private void flushPiece(SegmentedLog log, WriteBehindFile file) {
     try {
@@ -180,7 +181,8 @@ final class WriteBehind {
     } catch (IOException e) {
       appendLoop.tryExecute(
           () -> {
-            if (log.isServing() && file.equals(log.unwrittenFile())) { // else it may be closed
+            // The failure is harmless if the log has closed or left this file meanwhile.
+            if (log.isServing() && file.equals(log.unwrittenFile())) {
               failure.accept(e);
             }
           });

@@ -312,7 +312,8 @@ public final class Journal implements Closeable {
     locked(() -> releases.add(release));
     try {
       for (String log : logs) {
-        flush(writesOf(log)); // most of the work, while others can commit
+        // Do most of the flushing without the lock, so that other logs can still commit.
+        flush(writesOf(log));
       }
       change(
           () -> {

@@ -10,16 +10,17 @@ import io.millrace.log.LogConfig;
 final class CopiedAge {
 
   /**
-   * A few backdated records can span the whole retention, in each of thousands of partitions. The
-   * price of fewer files is that a copied record may outlive its retention by one such part.
+   * Limits the number of segments in a copy. A few backdated records can span the whole retention,
+   * and would otherwise create many files in each of thousands of partitions. In return, a copied
+   * record may outlive its retention by a twentieth.
    */
   private static final int MAX_SEGMENTS_PER_RETENTION = 20;
 
   private CopiedAge() {}
 
   /**
-   * When a copied batch counts as written. Batches that are overdue by more than the span of a
-   * segment are not told apart.
+   * The time at which a copied batch counts as written. All batches that expired more than one
+   * segment's span ago get the same time, so that they share a segment.
    *
    * @param timestamp the largest in the batch; negative if it has none
    */

@@ -311,7 +311,8 @@ final class LogAppender {
     }
     Segment active = state.segments.active();
     if (active.stagedPosition() == 0) {
-      // Not before the previous segment, or timestamps that go back and forth would keep rolling.
+      // A segment never begins before the previous one. Otherwise timestamps that go back and forth
+      // would start a new segment again and again.
       long previous = state.segments.floor(active.baseOffset() - 1).beginMs();
       active.beginAt(Math.min(now, Math.max(previous, writtenMs)));
     }

@@ -22,13 +22,13 @@ public final class LogHeap {
   /** A sealed segment takes 1 KB itself, so sealing a smaller one would save little. */
   private static final int MIN_SEALED_BYTES = 2048;
 
-  /** Smaller indexes are left alone. */
+  /** An index of at most this size is not thinned out. */
   private static final int MIN_THINNED_BYTES = 768;
 
   /** Leaves at most 34 entries, or 544 bytes, for the last MiB of a segment. */
   private static final int THIN_INDEX_INTERVAL = 32 << 10;
 
-  /** Each creates a file, and appends wait meanwhile. */
+  /** Sealing a segment creates a file while appends wait, so a round seals only this many. */
   private static final int MAX_SEALS_PER_ROUND = 128;
 
   private record Part(int bytes, boolean seals, Runnable shrink) {}

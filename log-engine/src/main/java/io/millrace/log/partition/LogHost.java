@@ -47,7 +47,8 @@ public interface LogHost {
    */
   @Internal
   default void prepareTruncation(String directory, boolean needsCheckpoint, Runnable then) {
-    checkpointSoon(then); // the truncation releases the log itself
+    // Without a preparation, the truncation itself releases the log from the journal.
+    checkpointSoon(then);
   }
 
   /** The start of a log in the last checkpoint; -1 before its first one. Any thread. */

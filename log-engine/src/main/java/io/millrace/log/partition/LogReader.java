@@ -233,7 +233,9 @@ final class LogReader {
       long to = minOneBatch ? Math.max(withinLimit, first.to()) : withinLimit;
       int length = (int) (Math.min(to + Segment.CHECK_MARGIN_BYTES, segment.endPosition()) - from);
       if (length > 0 && !segment.file().isCached(from, length)) {
-        state.recent.forgetBefore(segment.nextOffset()); // the load hides that pages were missing
+        // The load puts the bytes into the page cache, where they would pass for recently written
+        // bytes that need no check.
+        state.recent.forgetBefore(segment.nextOffset());
         host.loadFromDisk(segment.file(), from, length);
       }
     } catch (IOException e) {

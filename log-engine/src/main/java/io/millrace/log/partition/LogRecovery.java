@@ -211,7 +211,8 @@ public final class LogRecovery {
   }
 
   /**
-   * Limits the check of the last batches to this log's share, as one of so many that are opened.
+   * Limits the check of the last batches to this log's share of the directory's allowance, given
+   * the number of logs that are opened.
    */
   @Internal
   public LogRecovery asOneOf(int logs) {
@@ -424,8 +425,10 @@ public final class LogRecovery {
     StartMark.deleteIf(mark -> mark > first, storage, directory, names);
     if (hasEntry && first > start) {
       lacksStart = true;
-      checkpoint = checkpoint.flushedTo(first); // or the later segments would be dropped
-      // An inspection stores no entry, so the next recovery would take the file for a torn write.
+      // Count the missing records as flushed, or the later segments would be dropped.
+      checkpoint = checkpoint.flushedTo(first);
+      // An inspection creates no file. It stores no checkpoint entry, so the next recovery would
+      // take the empty segment for a torn write.
       if (!isOnlyInspected) {
         Segment.create(storage, directory, start).close();
         bases.add(0, start);
@@ -506,7 +509,7 @@ public final class LogRecovery {
   private void checkLastBatches() throws IOException {
     Segment last = segments.get(segments.size() - 1);
     try {
-      // Half of the share, because the check begins at the indexed batch before that position.
+      // Ask for only half of the allowance, because the check begins earlier, at an indexed batch.
       Segment.Checked from = last.startOfLast(Math.min(CHECKED_END_BYTES, maxCheckedBytes / 2));
       if (last.endPosition() - from.position() <= maxCheckedBytes) {
         last.verify(from, Long.MAX_VALUE, Long.MAX_VALUE, epochs::epochAt);

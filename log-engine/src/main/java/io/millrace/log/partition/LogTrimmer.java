@@ -172,7 +172,9 @@ final class LogTrimmer {
     for (int i = removed.size() - 1; i > 0; i--) {
       remove(removed.get(i));
     }
-    if (removed.size() > 1) { // a later segment without the first would look like damage
+    // The removals must be durable before the first segment goes. After a crash, a later segment
+    // without the first would look like damage.
+    if (removed.size() > 1) {
       state.storage.syncDirectory(state.directory());
     }
     remove(removed.get(0));

@@ -278,7 +278,7 @@ public final class SegmentedLog implements PartitionLog {
     return state.unit.appendedBytes();
   }
 
-  /** The class of the last append. */
+  /** The class of work of the last append, such as that of producers or of a move. */
   @Internal
   public Work work() {
     return work;

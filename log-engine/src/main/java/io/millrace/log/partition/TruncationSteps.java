@@ -50,7 +50,8 @@ final class TruncationSteps {
         state.directory(),
         /* needsCheckpoint= */ state.checkpointedEnd > end,
         () -> {
-          if (started.equals(preparation)) { // so no later checkpoint has a higher recovery point
+          // If the preparation still holds, no later checkpoint can have a higher recovery point.
+          if (started.equals(preparation)) {
             state.checkpointedEnd = Math.min(state.checkpointedEnd, end);
           }
           done.complete(null);
@@ -61,7 +62,7 @@ final class TruncationSteps {
     return preparation == null ? CompletableFuture.completedFuture(null) : preparation.done;
   }
 
-  /** Lets the checkpoints describe all flushed records again. */
+  /** Gives up a prepared truncation, so that checkpoints cover all flushed records again. */
   void abandonPreparation() {
     preparation = null;
   }
@@ -84,7 +85,10 @@ final class TruncationSteps {
     return flush == null ? CompletableFuture.completedFuture(null) : flush.done;
   }
 
-  /** Call when a truncation has replaced the unit of the next flush. */
+  /**
+   * Call this when a truncation has replaced the log's {@link FlushUnit}, so that the pending flush
+   * waits for the new unit.
+   */
   void unitReplaced() {
     if (flush != null) {
       flush = new Flush(state.unit, flush.done);

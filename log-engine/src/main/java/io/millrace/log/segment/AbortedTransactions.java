@@ -135,18 +135,21 @@ public final class AbortedTransactions {
     } catch (TooManyOpenFilesException e) {
       throw e;
     } catch (IOException e) {
-      return true; // unreadable batches could not give a better list
+      return true; // Keep the stored list, because unreadable batches could not give a better one.
     }
   }
 
-  /** Compaction removes the first marker first, and a truncation the last. */
+  /**
+   * Whether the segment still has the markers of these transactions. Checking the first and the
+   * last is enough: compaction removes the first marker first, and a truncation removes the last.
+   */
   private boolean hasMarkersOf(List<AbortedTransaction> all) throws TooManyOpenFilesException {
     try {
       return all.isEmpty() || (hasMarkerOf(all.get(0)) && hasMarkerOf(all.get(all.size() - 1)));
     } catch (TooManyOpenFilesException e) {
       throw e;
     } catch (IOException e) {
-      return true; // damaged batches could not give a better list
+      return true; // Keep the stored list, because damaged batches could not give a better one.
     }
   }
 

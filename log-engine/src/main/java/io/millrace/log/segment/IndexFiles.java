@@ -158,7 +158,7 @@ record IndexFiles(LogStorage storage, String directory, long baseOffset) {
     return false;
   }
 
-  /** Checks the batches after the last entry that is where the index says. */
+  /** Whether the batches are intact from the last valid index entry to the end of the segment. */
   private boolean endsIntact(SegmentIndex index, LogFile records, long size, long nextOffset)
       throws IOException {
     Entry from = index.floor(SparseIndex.Key.POSITION, size - 1, records);

@@ -51,7 +51,10 @@ public final class IntactBatches {
     return offset >= firstOffset && offset - firstOffset <= Integer.MAX_VALUE;
   }
 
-  /** Random bytes hardly ever pass, so few checksums are computed in vain. */
+  /**
+   * The next position that looks like the header of a batch, or the end of the file. Random bytes
+   * hardly ever look like one, so few checksums are computed in vain.
+   */
   private long nextHeader(long from) throws IOException {
     for (long start = from; start + RecordBatch.HEADER_SIZE <= size; start++) {
       if (start + RecordBatch.HEADER_SIZE > windowPosition + window.limit()) {

@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
 @SingleWriter
 public final class Segment {
 
-  /** A check reads whole buffers and the next header, and so gets this far beyond its batches. */
+  /**
+   * How far a check of batches can read beyond them, because it reads whole buffers and the next
+   * header.
+   */
   @Internal public static final int CHECK_MARGIN_BYTES = 80 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
@@ -580,7 +583,7 @@ public final class Segment {
     long stop = start;
     // From the index: the checksum of the batch at the start does not cover its base offset.
     long next = from.nextOffset();
-    // Damage ends the run. The next read begins there, and reports it.
+    // Stop before a damaged batch. The next read begins there, and reports the damage.
     while (hasNext(batches, stop > start)
         && batches.baseOffset() >= next
         && batches.lastOffset() < upToOffset) {
@@ -732,7 +735,7 @@ public final class Segment {
       if (batches.lastOffset() < fromOffset) {
         continue;
       }
-      // Also for a batch that seems too old, because its timestamp may be what is damaged.
+      // Check even a batch that seems too old, because its timestamp may be the damaged part.
       if (!batches.isCrcValid()) {
         throw damaged(reached, batches.position(), "the checksum is wrong");
       }

@@ -65,12 +65,15 @@ final class SegmentIndex {
     }
   }
 
-  /** The heap of the first entries of the complete regions. Only for the writer. */
+  /**
+   * The heap used by the outline, which has the first entry of each complete region. Only the
+   * writer may call this.
+   */
   int headBytes() {
     return lastHead * Entry.BYTES;
   }
 
-  /** The heap of the entries of the last region. Only for the writer. */
+  /** The heap used by the entries of the last region. Only the writer may call this. */
   int lastRegionBytes() {
     return (outline.size() - lastHead) * Entry.BYTES;
   }
@@ -135,7 +138,10 @@ final class SegmentIndex {
     return null;
   }
 
-  /** Has each of the entries so far compared with the segment when it is used. */
+  /**
+   * Notes that the entries so far came from files, so each must be compared with the segment when
+   * it is used.
+   */
   void markAsStored() {
     storedUpTo = last().position();
   }

@@ -89,7 +89,7 @@ final class ChannelLogFile implements LogFile {
       for (long at = position, end = position + length; at < end; ) {
         int requested = request(at, Math.min(stepBytes, end - at));
         at += requested;
-        // Reading the last byte waits for the step.
+        // Reading the last requested byte blocks until the kernel has loaded this step.
         if (requested == 0 || read(ByteBuffer.allocate(1), at - 1) == 0) {
           return;
         }

@@ -254,7 +254,10 @@ final class FileCache {
     }
   }
 
-  /** Makes one more descriptor free to be closed; false if no file is unflushed. */
+  /**
+   * Flushes one unflushed file, so that its descriptor may be closed. Returns false if there is no
+   * such file.
+   */
   private boolean flushOne() throws IOException {
     CachedChannel file = nextUnflushed();
     if (file == null) {

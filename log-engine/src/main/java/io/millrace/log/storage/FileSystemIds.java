@@ -37,7 +37,8 @@ final class FileSystemIds {
     }
     Object device = Files.getAttribute(directory, "unix:dev");
     try {
-      // Each container's own files have a device number, but they take the space of one disk.
+      // The overlay of each container has its own device number, although all overlays share one
+      // disk. So they are identified by their size instead.
       FileStore store = Files.getFileStore(directory);
       return store.type().equals("overlay")
           ? "overlay-" + store.getTotalSpace()

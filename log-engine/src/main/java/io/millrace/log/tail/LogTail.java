@@ -84,7 +84,7 @@ public final class LogTail {
   public void interrupt() throws IOException {
     writeOut();
     if (current != null) {
-      // The chunk ends before it is full, so only its used part says how busy the log is.
+      // The chunk is ended before it is full, so size the next chunk by the bytes that were used.
       long earned = Integer.highestOneBit(current.shownBytes()) * 2L;
       capacity = (int) Math.min(capacity, Math.max(FIRST_CAPACITY, earned));
     }

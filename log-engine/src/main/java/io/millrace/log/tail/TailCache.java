@@ -14,7 +14,10 @@ public final class TailCache {
 
   private static final long CHUNKS_PER_LOG = 4;
 
-  /** Thousands of logs can roll in one turn, and each must not visit the chunks of all others. */
+  /**
+   * How many chunks a trim between appends may pass over. Thousands of logs can roll in one turn of
+   * the loop, and each would otherwise visit the chunks of all others.
+   */
   private static final int MAX_SKIPS_BETWEEN_APPENDS = 16;
 
   private final long maxBytes;
@@ -49,7 +52,7 @@ public final class TailCache {
     evict(oldestFirst.size());
   }
 
-  /** Like {@link #trim}, while other logs may have staged batches. */
+  /** Like {@link #trim}, but for use between appends, when other logs may have staged batches. */
   void trimBetweenAppends() throws IOException {
     evict(MAX_SKIPS_BETWEEN_APPENDS);
   }

@@ -122,7 +122,7 @@ public final class WriteBehindFile implements LogFile {
     }
     if (!piece.chunk().retain()) {
       if (written.get() >= piece.end()) {
-        return; // the append loop has written and evicted it meanwhile
+        return; // The append loop has written the piece and released its chunk meanwhile.
       }
       throw closed();
     }
@@ -191,7 +191,8 @@ public final class WriteBehindFile implements LogFile {
   @Override
   public int read(ByteBuffer into, long position, int needed) throws IOException {
     List<Piece> now = pieces;
-    long pending = written.get(); // read second: not older than the pieces
+    // Read this position after the pieces, so that it is at least as recent as they are.
+    long pending = written.get();
     int total = 0;
     for (Piece piece : now) {
       long next = position + total;
