@@ -79,7 +79,10 @@ public final class DiskRelief {
     }
   }
 
-  /** Uploaded segments count as room, so they must go before a large reserve pauses a move. */
+  /**
+   * The free space below which local copies of uploaded segments are deleted. Balancing counts
+   * those copies as room, so they must go before a large reserve makes a move pause.
+   */
   private static long lowBytes(DirectoryStatus directory) {
     long share = (long) (directory.totalBytes() * LOW_FREE_SHARE);
     return Math.max(share, directory.space().floorOf(DiskSpace.Use.MOVE) / 3 * 4);

@@ -95,7 +95,10 @@ public final class ErasureGate {
     erase(logs, id);
   }
 
-  /** The expiry of a whole log that is set aside, although nothing says that a leader lacks it. */
+  /**
+   * The expiry for a whole log that is set aside only as a precaution, with no sign that the leader
+   * lacks its records.
+   */
   static @Nullable Expiry expiryOf(PartitionLog log, PartitionImage state) {
     int lastEpoch = log.localTier().epochAt(log.logEndOffset() - 1);
     return ExpiryRule.expiryOf(log.id().topicId(), lastEpoch, state);

@@ -54,7 +54,8 @@ final class ExpiringLogs {
   /** Call it regularly. */
   void review(MetadataImage image) {
     long now = context.clock().monotonicNanos();
-    // Old metadata may lack an unclean election that has made one of these logs the last copy.
+    // Only a confirmed broker erases logs. Outdated metadata may lack an unclean election that has
+    // made one of these logs the last copy.
     if (now - nextReviewNanos < 0 || context.standing().get() != BrokerStanding.CONFIRMED) {
       return;
     }

@@ -51,7 +51,7 @@ final class FetcherPool {
   private final Clock clock;
   private final Map<Slot, ReplicaFetcher> fetchers = new LinkedHashMap<>();
 
-  /** The loops of the fetchers read it. */
+  /** Concurrent, because the fetchers' loops read this map too. */
   private final Map<TopicPartitionId, Assignment> assignments = new ConcurrentHashMap<>();
 
   /** How many fetchers there are for each purpose. Their loops read it. */

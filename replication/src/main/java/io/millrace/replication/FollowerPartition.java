@@ -47,7 +47,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    */
   private static final long STORE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** How long a truncation may wait for its permit before the fetch is refused instead. */
+  /**
+   * How long a truncation may wait for its records to be set aside. After that, the fetched
+   * response is refused and fetched again.
+   */
   private static final long PERMIT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final PartitionLog log;
@@ -114,8 +117,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    * unless it is in sync.
    *
    * @param nodeId this broker
-   * @param onPurpose called when it must be fetched for another purpose; {@link #withPurpose} then
-   *     takes its place
+   * @param onPurpose called when the replica must be fetched for another purpose; the caller then
+   *     replaces this role with {@link #withPurpose}
    * @param giveUpLog ends this role, and has the whole log set aside with this expiry
    */
   FollowerPartition(
@@ -391,9 +394,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /**
-   * For a log that ends where the leader's begins. The leader has no epochs left that would show a
-   * divergence. It may have had the marker of a transaction that is open here, or it may have lost
-   * the records that this log has.
+   * Whether a log that ends where the leader's log begins must be emptied. The leader has no epochs
+   * left that would show a divergence. The leader may have deleted the marker of a transaction that
+   * is still open here, or may have lost the records that this log has.
    */
   private boolean mustStartAgain() {
     return !isCandidate()
@@ -422,7 +425,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       log.followRemovedTombstones(removedEnd);
     }
     if (log.config().compaction().enabled() && CompactedGaps.end(data) > 0) {
-      // Any committed record may have replaced the missing records.
+      // The fetched batches have gaps from compaction. Any record up to the leader's high watermark
+      // may have replaced the missing ones.
       log.followCompactedEnd(data.highWatermark());
     }
     log.followAppendTimes(data.appendTimes());
@@ -572,7 +576,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
             task -> loop.schedule(task, 0)); // is never rejected
   }
 
-  /** Producers may be waiting for this replica, so a short wait must not cost a backoff. */
+  /**
+   * Fetches again as soon as the records are set aside. Producers may be waiting for this replica,
+   * so a short wait must not cost the backoff of a refused fetch.
+   */
   private void fetchAgainAfter(Permit asked) {
     EventLoop.Timer tooLong =
         loop.schedule(
@@ -717,7 +724,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
               + leadersLogStart);
       return false;
     }
-    // A leader refuses a log for its age only after it has found the log's last epoch in its own.
+    // A leader calls a log outdated only after it has found that log's last epoch in its own log,
+    // so it has had these records.
     boolean leaderHasRecords = isOnlyOutdated && log.latestEpoch() <= leaderEpoch;
     long unaccounted =
         ErasureGate.trustsLeadersStart(log, state) ? leadersLogStart : log.logStartOffset();

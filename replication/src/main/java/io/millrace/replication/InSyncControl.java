@@ -181,7 +181,10 @@ final class InSyncControl {
         : replica == context.nodeId() && log.space().isShort();
   }
 
-  /** Nothing is known about the disk of a follower until it has fetched from this leader. */
+  /**
+   * Whether a replica's disk is known to have room. Nothing is known about a follower's disk until
+   * that follower has fetched from this leader.
+   */
   private boolean hasRoom(int replica) {
     ReplicaProgress follower = leader.progressOf(replica);
     return follower != null
@@ -196,10 +199,12 @@ final class InSyncControl {
   private boolean isWanted(ReplicaProgress replica) {
     int id = replica.replicaId();
     if (isShort(id)) {
-      // Below the minimum, transaction markers and internal topics would be refused too.
+      // Below min.insync.replicas, even a replica without room is better than none, because
+      // transaction markers and writes to internal topics would be refused too.
       return size() < leader.minInSync() || isLastToJoinMove(id);
     }
-    // Retention frees whole segments, so a disk can keep crossing both thresholds of its reserve.
+    // Wait a while after a shortage. Retention frees whole segments, so a disk can alternate
+    // between short and not short, and the replica would keep joining and leaving.
     boolean wasShort = replica.wasShortSince(context.clock().monotonicNanos() - maxLagNanos);
     return !(wasShort || isAvoided(id))
         || !SlowReplicaRule.isEnough(membersWithoutShortage().size(), leader.minInSync());
@@ -364,7 +369,8 @@ final class InSyncControl {
     }
     if (answer != null && refusesMembers(answer.error()) && !isr.isSettling()) {
       if (proposal.isr().stream().noneMatch(member -> member.brokerId() == context.nodeId())) {
-        // A controller that runs 1.3.0 or earlier refuses every time.
+        // The handover was refused. Pause before the next one, because a controller of 1.3.0 or
+        // earlier refuses every handover.
         leadsUntilNanos = context.clock().monotonicNanos() + maxLagNanos / 4;
       }
       settle();

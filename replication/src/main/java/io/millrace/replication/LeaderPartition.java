@@ -466,7 +466,8 @@ final class LeaderPartition implements PartitionRole {
       }
       log.appendRejected(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
     } else {
-      if (ReserveRule.isStored(log, batch)) { // its producer must not take a new epoch now
+      // The log already has this batch, so its producer must not be made to take a new epoch now.
+      if (ReserveRule.isStored(log, batch)) {
         rejections.doubt(context.clock().monotonicNanos());
       }
       noteRefused(batch);
@@ -573,7 +574,9 @@ final class LeaderPartition implements PartitionRole {
     ReplicaProgress.Shortage shortage = null;
     if (!shortDirectory.isEmpty()) {
       shortage = new ReplicaProgress.Shortage(shortDirectory, context.clock().monotonicNanos());
-      log.space().requestRetention(log.id()); // the follower takes its log start from this leader
+      // Only retention on this leader can free the follower's disk, because the follower takes its
+      // log start from here.
+      log.space().requestRetention(log.id());
     }
     boolean isNews = replica.noteShortage(shortage);
     boolean isShort = log.space().isShort();
@@ -582,7 +585,8 @@ final class LeaderPartition implements PartitionRole {
       isNews = true;
     }
     if (isNews && (isShort || rivals.stream().anyMatch(one -> one.shortage() != null))) {
-      boolean unused = loop.tryExecute(inSync::dropTroubled); // else the next lag check does it
+      // If the loop's queue is full, the next check for lagging replicas drops them instead.
+      boolean unused = loop.tryExecute(inSync::dropTroubled);
     }
   }
 

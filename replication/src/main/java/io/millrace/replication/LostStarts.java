@@ -71,7 +71,9 @@ final class LostStarts {
             (answer, failure) -> {
               if ((failure instanceof CompletionException ? failure.getCause() : failure)
                   instanceof UnsupportedOperationException) {
-                skip(partition, end); // no broker of that release would heed the note
+                // The controller is too old to note the loss, and brokers of its release would
+                // ignore the note.
+                skip(partition, end);
               }
             })
         .exceptionally(TaskFailures::reportIfBug);

@@ -173,7 +173,8 @@ final class MovedLogs {
               if (answer.error() == ErrorCode.NONE) {
                 return CompletableFuture.completedFuture(answer.end());
               }
-              // Beside other in-sync replicas, a damaged leader hands over soon.
+              // A damaged leader with in-sync followers hands over soon, so ask again later. Only a
+              // damaged leader without them counts as lacking the records.
               return answer.error() == ErrorCode.KAFKA_STORAGE_ERROR && state.isr().size() == 1
                   ? CompletableFuture.completedFuture(EpochEnd.UNKNOWN)
                   : CompletableFuture.failedFuture(

@@ -205,7 +205,8 @@ final class ReplicaRole {
     lastAppliedEpoch = state.leaderEpoch();
     log.setAllReplicasInSync(state.isr().containsAll(state.replicas()));
     if (log.hasFormer() && state.hasLeader() && state.isr().contains(context.nodeId())) {
-      // What a rebuilt leader lacks, it cannot copy from anyone, so those records never expire.
+      // A rebuilt leader cannot copy its missing records from anyone, so its former segments never
+      // expire.
       boolean leads = state.leader() == context.nodeId();
       log.settleFormer(
               epoch -> leads ? null : ExpiryRule.expiryOf(log.id().topicId(), epoch, state))
@@ -418,7 +419,10 @@ final class ReplicaRole {
         && (before == null || before.leaderEpoch() != state.leaderEpoch());
   }
 
-  /** Without a record, nothing shows whether an uncleanly elected leader has other records. */
+  /**
+   * Whether this log has offsets but no records to compare with the leader's. After an unclean
+   * election, the leader may have had other records at those offsets.
+   */
   private boolean isUnverifiable(PartitionImage state, long logEnd) {
     return beginsToCatchUp(state)
         && logEnd > 0

@@ -636,8 +636,8 @@ public final class ReplicatedPartition {
   @Internal
   public EpochLookup confirmEpoch(int epoch, int currentLeaderEpoch) {
     if (log.isOffline()) {
-      // It is about to stop leading. A storage error would make the other broker keep its log for
-      // good.
+      // This replica is about to stop leading, so let the other broker ask again. After a storage
+      // error, that broker would keep its log for good.
       return new EpochLookup(ErrorCode.NOT_LEADER_OR_FOLLOWER, EpochEnd.UNKNOWN);
     }
     ErrorCode refusal = role.refusalToLead(role.now(), currentLeaderEpoch);

@@ -235,7 +235,10 @@ public final class ReplicaProgress {
     return hasRoom;
   }
 
-  /** Whether a fetch has reported a shortage at the time or later. Any thread. */
+  /**
+   * Whether any fetch since {@code sinceNanos} has reported that the replica's disk is short of
+   * space. Any thread.
+   */
   @Internal
   public boolean wasShortSince(long sinceNanos) {
     long last = lastShortNanos;
