@@ -184,7 +184,10 @@ public final class ControllerListener implements AutoCloseable {
     }
   }
 
-  /** Silent connections must not keep a node out. Returns false if there is none. */
+  /**
+   * Closes a connection that has not identified itself, so that silent connections cannot keep a
+   * node out. Returns false if there is no such connection.
+   */
   private boolean displaceStranger() {
     Channel stranger;
     synchronized (unidentified) {

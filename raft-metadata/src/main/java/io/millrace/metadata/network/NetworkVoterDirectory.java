@@ -55,7 +55,7 @@ public final class NetworkVoterDirectory implements VoterDirectory {
 
   @Override
   public CompletableFuture<VoterStatus> probe(VoterAddress voter) {
-    // Without a greeting, the probe itself shows whether an address works.
+    // This connection skips the greeting, so the answer to the probe decides which address to use.
     return VoterConnection.connect(
             network.withoutGreeting(),
             voter,

@@ -81,7 +81,9 @@ public final class VoterConnection implements AutoCloseable {
       VoterAddress voter,
       Duration connectTimeout,
       Function<VoterConnection, CompletableFuture<T>> first) {
-    // The login comes before the greeting, so without TLS a stranger would get the password.
+    // Only a verified peer is sought at its last known address. With a login but without TLS, the
+    // peer does not count as verified: the login precedes the greeting, so a stranger at that
+    // address would get the password.
     boolean isVerified =
         network.self() != null && (network.login() == null || network.trust() != null);
     var target = new Dialer.Target(voter.host(), voter.port(), isVerified ? voter.nodeId() : null);

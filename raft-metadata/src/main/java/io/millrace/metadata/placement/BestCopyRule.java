@@ -29,7 +29,8 @@ public final class BestCopyRule {
   public static Choice choose(
       PartitionImage state, int proposed, Map<Integer, LogExtent> reported) {
     Map<Integer, LogExtent> logs = new HashMap<>(reported);
-    // An unclean election has given up what an older log takes for committed.
+    // The high watermark of a log from before an unclean election proves nothing, because that
+    // election may have given up the committed records.
     logs.replaceAll(
         (id, log) ->
             log.lastEpoch() < state.loss().uncleanEpoch() ? log.withoutHighWatermark() : log);

@@ -55,8 +55,9 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                             unclean,
                             Readiness.UNKNOWN.successors(image, topic, state))
                         .withoutEligible(id -> id == brokerId);
-                // The last copy may now give up its lost records. Noting that at the next election
-                // would be too late, because a restart can hide the repair.
+                // The last copy may now be repaired by giving up its lost records, so note the
+                // possible loss now. The next election would be too late, because after a restart
+                // nothing shows that the repair has happened.
                 return !next.hasLeader() && image.allowsUncleanElection(topic.name())
                     ? next.withLoss(next.loss().possibleBefore(next.leaderEpoch()))
                     : next;
