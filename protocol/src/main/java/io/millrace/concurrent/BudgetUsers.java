@@ -31,8 +31,8 @@ final class BudgetUsers {
 
   void add(BudgetUser user, long change) {
     bytesByUser.merge(user, change, (bytes, more) -> bytes + more == 0 ? null : bytes + more);
-    // Another thread may change the bytes meanwhile. The thread that changes the set last
-    // checks the bytes after that, so the set ends up right.
+    // Another thread may change the user's bytes meanwhile. So each thread checks the bytes again
+    // after it has updated the set, and repeats the update if necessary.
     boolean isListed;
     do {
       isListed = isNotable(user);

@@ -46,7 +46,10 @@ public final class FairPlaces<T> {
     return null;
   }
 
-  /** Whether another source would still have as many places after giving one to this source. */
+  /**
+   * Whether this source has less than a fair share: the largest holder could give it a place and
+   * still have at least as many.
+   */
   public boolean isOwedAPlace(Object source) {
     return most() > counts.getOrDefault(source, 0) + 1;
   }

@@ -18,7 +18,10 @@ public final class RateLimit {
   /** A step that was sized for a much higher rate would otherwise stop the work for hours. */
   private static final long LONGEST_DEBT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** The bytes that were ahead of the rate at some time, and when the last ones were added. */
+  /**
+   * How many bytes the work was ahead of the rate at {@code atNanos}, and when work was last
+   * counted.
+   */
   private record Debt(double bytes, long atNanos, long chargedNanos) {
     Debt plus(long more, double rate, long now) {
       double paid = rate * Math.max(0, now - atNanos) / 1e9;

@@ -77,7 +77,10 @@ public record Room(
     return new Room(logBytes, freeBytes, freeBytes - bytes, refusesWrites, fileSystems);
   }
 
-  /** Whether a copy to the other takes space here too. */
+  /**
+   * Whether both rooms include the same file system, so that a copy to one takes space from the
+   * other.
+   */
   public boolean sharesDiskWith(Room other) {
     return fileSystems.stream().anyMatch(other.fileSystems::contains);
   }

@@ -70,7 +70,7 @@ public final class Dialer<T> {
     CompletableFuture<T> greet(Channel channel);
   }
 
-  /** What a command asks on a blocking socket of its own, which it closes afterwards. */
+  /** A blocking exchange with a peer, for commands that open and close a socket of their own. */
   public interface Question<T> {
     /** Must end in bounded time. May run for several addresses at once. */
     T askAt(InetAddress address) throws IOException;

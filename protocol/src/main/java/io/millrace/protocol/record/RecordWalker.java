@@ -46,7 +46,7 @@ final class RecordWalker {
   private boolean keysRequired;
   private @Nullable SchemaIds schemaIds;
 
-  /** The ids of the current record, and who gets them. */
+  /** The schema ids that were found in the current record, and the visitor that receives them. */
   private static final class SchemaIds {
     final SchemaIdField.Visitor visitor;
     final SchemaIdField key = new SchemaIdField();
@@ -217,7 +217,7 @@ final class RecordWalker {
     return header.form() == Form.NULL || data.form() == Form.NULL ? data : header;
   }
 
-  /** Passes the key of a header, and returns whether it is the expected one. */
+  /** Reads past the key of a header, and returns whether that key is the expected one. */
   private boolean readName(byte[] expected, int length, long end, int index)
       throws BadRecord, IOException {
     if (length != expected.length || length > end - bytesRead()) {
@@ -231,7 +231,7 @@ final class RecordWalker {
     return isEqual;
   }
 
-  /** Passes a field, and keeps the id at its start. */
+  /** Reads past a key or a value, and stores the schema id at its start in {@code id}. */
   private void readId(SchemaIdField id, int length, long end, int index)
       throws BadRecord, IOException {
     if (length <= Integer.BYTES || length > end - bytesRead()) {
