@@ -91,8 +91,9 @@ final class RestoreCheck implements NodeService {
   }
 
   /**
-   * Call it once the claims are given up. After a quick restart, the broker would otherwise give up
-   * the partitions that it has got in the meantime too.
+   * Brings the marks of restored directories up to date, once the controller has been told of the
+   * restore. Otherwise a quick restart would report the restore again, and the broker would also
+   * give up the partitions that it has got in the meantime.
    */
   static void raiseMarks(DataDirectories directories, List<Uuid> older, Map<Uuid, Long> stored) {
     for (Path path : directories.paths()) {
@@ -107,7 +108,10 @@ final class RestoreCheck implements NodeService {
     }
   }
 
-  /** The start prints warnings for the operator, so the evidence has a line of its own. */
+  /**
+   * Logs the evidence in a separate line, because a starting node also prints its warnings for the
+   * operator.
+   */
   private void warnOfRestore(List<Path> paths) {
     LOG.warn(
         "the logs are older than this broker has left them, as after a restore; they catch up from other replicas, and 'millrace cluster status' names the partitions that have none, paths={}",

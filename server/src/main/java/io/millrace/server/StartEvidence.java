@@ -74,12 +74,18 @@ record StartEvidence(
     }
   }
 
-  /** Whether every directory names a registration. Only the logs say whether its stop was clean. */
+  /**
+   * Whether every directory names the registration of the broker's last run. Only the logs can say
+   * whether that run stopped cleanly.
+   */
   boolean namesLastRun() {
     return isComplete && directories.values().stream().allMatch(one -> one.lastRun() != null);
   }
 
-  /** Without the name of the last run, the logs could be from an earlier clean stop. */
+  /**
+   * Whether the broker's last run stopped cleanly. The directories must also name that run, or the
+   * logs could be a copy from an earlier clean stop.
+   */
   boolean provesCleanStop(LogManager logs) {
     return logs.stoppedCleanly() && namesLastRun();
   }

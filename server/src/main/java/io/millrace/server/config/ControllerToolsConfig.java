@@ -63,7 +63,10 @@ public record ControllerToolsConfig(
         .orElse(names.get(0));
   }
 
-  /** Without stores of its own, the port reaches an issuer as a client listener does. */
+  /**
+   * If the controller listener has no TLS stores for the token issuer, takes them from a client
+   * listener with the same key set.
+   */
   private static ConfigValues withIssuerStores(
       ConfigValues values, ListenerConfig all, String name) {
     String mechanism = SaslMechanism.OAUTHBEARER.saslName();

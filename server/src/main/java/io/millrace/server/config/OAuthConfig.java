@@ -140,7 +140,10 @@ public record OAuthConfig(
         groupsClaim(values));
   }
 
-  /** Other brokers take a JSONPath here. As a name, it would silently find no groups. */
+  /**
+   * Refuses a JSONPath, which other brokers accept here. Read as the name of a claim, it would
+   * silently find no groups.
+   */
   private static GroupsClaim groupsClaim(ConfigValues values) {
     String name = values.get(GROUPS);
     if (name.startsWith("$.") || name.startsWith("$[")) {

@@ -29,7 +29,7 @@ public final class UserGroups {
   private final List<String> names;
   private final Set<Principal> principals;
   private final boolean unknown;
-  private final int hash; // identities are keys of maps on the path of requests
+  private final int hash; // Cached, because requests look up identities in maps.
   private final GroupAcls acls = new GroupAcls();
 
   private UserGroups(List<String> names, boolean unknown) {

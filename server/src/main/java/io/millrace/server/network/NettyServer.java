@@ -271,7 +271,10 @@ public final class NettyServer implements AutoCloseable {
         .join();
   }
 
-  /** Stored state that fills the pool must not lock out the operator who deletes it. */
+  /**
+   * Whether a client may open another connection. Half of the connections' budget is always
+   * available, so that an operator can connect and delete the state that fills the heap.
+   */
   private boolean hasMemoryFor(InetAddress client) {
     HeapBudget budget = budgets.of(HeapShare.CONNECTIONS);
     return budget.used() <= budget.limit() / 2

@@ -88,7 +88,10 @@ public final class Peer {
     return identity.isNode() ? NodeRule.mayActAs(identity.nodeId(), replicaId) : !mustProveReplica;
   }
 
-  /** Whether the memory that clients have filled must not hold up this connection. */
+  /**
+   * Whether the peer counts as a broker, whose connection is read even when clients have filled the
+   * memory for requests.
+   */
   boolean isBroker() {
     return !isDelegated && (identity.isNode() || hasAcceptedClaim);
   }

@@ -79,7 +79,10 @@ public record BrokerDialer(
       return connection.send(request, timeout);
     }
 
-    /** A machine that vanished has not closed its connections, so a request would time out. */
+    /**
+     * Closes an idle connection to a broker that has restarted since. If its machine vanished, the
+     * connection still looks open, and a request would time out.
+     */
     @Override
     public boolean isOpen() {
       if (connection.inFlight() == 0 && hasRestarted.getAsBoolean()) {

@@ -93,7 +93,10 @@ public final class SaslSession {
     this.nextRenewalNanos = clock.monotonicNanos();
   }
 
-  /** Lets the logins of this connection pass those of clients. */
+  /**
+   * Puts the logins of this connection into the brokers' queue, so that they do not wait behind
+   * clients.
+   */
   @Internal
   public void useQueueOfBrokers() {
     isForBroker = true;

@@ -73,7 +73,10 @@ public final class BatchCheck {
     return !awaited.isCompletedExceptionally();
   }
 
-  /** Is complete before the first attempt. It may fail, or take long. */
+  /**
+   * What the next attempt waits for; already complete before the first attempt. The future may
+   * fail, or take long.
+   */
   public CompletableFuture<?> awaited() {
     return awaited;
   }

@@ -101,12 +101,12 @@ final class IdScan implements SchemaIdField.Visitor {
     return hasUnparsedId;
   }
 
-  /** Of the first suspect records. */
+  /** The positions of the first suspect records in the batch. */
   List<Integer> indexes() {
     return indexes;
   }
 
-  /** One for each of {@link #indexes}. */
+  /** Why each record of {@link #indexes} is suspect, in the same order. */
   List<String> reasons() {
     return named.stream().map(Suspect::reason).toList();
   }

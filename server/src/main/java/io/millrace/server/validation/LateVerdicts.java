@@ -15,7 +15,10 @@ import java.util.concurrent.Semaphore;
  * no producer waits for the registry. Any thread.
  */
 final class LateVerdicts {
-  /** Kinds of suspects, of all batches. Each takes some hundred bytes. */
+  /**
+   * How many distinct suspects may wait for a verdict, in all batches together. Each takes some
+   * hundred bytes.
+   */
   static final int MAX_WAITING = 10_000;
 
   private final ValidationCounts counts;

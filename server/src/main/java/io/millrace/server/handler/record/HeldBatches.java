@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class HeldBatches {
   static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** The memory for requests does not bound this, because it forgets a connection that closes. */
+  /**
+   * The limit for all held batches. The node's memory for requests does not bound them, because it
+   * stops counting the requests of a connection that has closed.
+   */
   static final long MAX_BYTES = 32 << 20;
 
   private static final int BYTES_PER_BATCH = 1 << 10;
@@ -32,7 +35,7 @@ final class HeldBatches {
     /** Passes the batch to its partition. Returns null instead if it must and may wait. */
     @Nullable CompletableFuture<ProduceResult> attempt(boolean mayWait);
 
-    /** The next attempt is due when this ends. */
+    /** A future that completes when the next attempt is due. */
     CompletableFuture<?> awaited();
   }
 
@@ -79,7 +82,10 @@ final class HeldBatches {
         .thenCompose(answer -> answer);
   }
 
-  /** Completes, with the future of the answer, when the partition has the batch. */
+  /**
+   * Repeats the attempts until the batch is passed to its partition. The outer future completes at
+   * that moment, and the inner one when the partition answers.
+   */
   private CompletableFuture<CompletableFuture<ProduceResult>> passOn(
       Batch batch, EventLoop loop, long deadline) {
     var inTime = new CompletableFuture<Boolean>();

@@ -237,7 +237,10 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
               });
     }
 
-    /** The other partitions of the request have not waited, so this one has its own question. */
+    /**
+     * Tries again after a wait. The request's other partitions have already asked the transaction
+     * coordinator, so this batch asks by itself.
+     */
     @Override
     public @Nullable CompletableFuture<ProduceResult> attempt(boolean mayWait) {
       TransactionQuestion question = question(answer.context, answer.request);
