@@ -65,7 +65,10 @@ final class RegisteredSchemas implements SchemaIndex, AutoCloseable {
     return schemas;
   }
 
-  /** Schemas count as state, so that other state can use the heap of a registry that is empty. */
+  /**
+   * Reads new schemas, and counts their memory in the node's total budget. A fixed reservation
+   * would take heap from other state even while the registry is empty.
+   */
   private void update(NodeContext context) {
     follower.refresh();
     State state = follower.known();
@@ -118,7 +121,10 @@ final class RegisteredSchemas implements SchemaIndex, AutoCloseable {
             });
   }
 
-  /** The schemas of a cluster without a registry may be elsewhere, so no id is known to be bad. */
+  /**
+   * Fails if the cluster has no registry. Its schemas may then be in an outside registry, so no id
+   * can be called invalid.
+   */
   private Snapshot snapshotOf(State state) {
     if (!isServed && !state.hasTopic()) {
       throw Refusal.UNAVAILABLE.because(
@@ -130,7 +136,8 @@ final class RegisteredSchemas implements SchemaIndex, AutoCloseable {
   @Override
   public CompletableFuture<Void> parsed() {
     try {
-      return CompletableFuture.runAsync(() -> {}, thread); // runs after the earlier parsing
+      // The thread runs its tasks in order, so this task ends after all earlier parsing.
+      return CompletableFuture.runAsync(() -> {}, thread);
     } catch (RejectedExecutionException closed) {
       return CompletableFuture.failedFuture(stopping());
     }

@@ -71,7 +71,7 @@ final class RegistryCopy implements NodeService, SchemaIndex {
     return index().parsed();
   }
 
-  /** Before the node's network threads end, which the copy uses. */
+  /** Closes the copy of the registry now, because the copy needs the node's network threads. */
   @Override
   public synchronized void drain() {
     if (opened != null) {

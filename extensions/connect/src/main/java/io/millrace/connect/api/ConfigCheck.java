@@ -104,7 +104,8 @@ public final class ConfigCheck {
             try {
               api.passwordKeys(plugin.strip()).forEach(name -> declared.add(prefix + name));
             } catch (ConnectFailure undeclared) {
-              // The validation reports a plugin that is missing. Others are judged by their names.
+              // Connect's validation reports a missing plugin. For any other plugin that fails
+              // here, secrets are recognized by the names of the settings alone.
             }
           }
         });

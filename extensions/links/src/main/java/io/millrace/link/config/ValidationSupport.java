@@ -4,7 +4,10 @@ import io.millrace.api.Internal;
 import io.millrace.config.SchemaValidation.Part;
 import io.millrace.config.SchemaValidation.Strategy;
 
-/** Whether this cluster could validate the schemas of a mirror. Asked only if a source does. */
+/**
+ * Tells whether this cluster could validate the schemas of a mirror. A link asks only about topics
+ * that validate schemas in the source.
+ */
 @Internal
 public interface ValidationSupport {
   /** Whether every node knows the configs. */

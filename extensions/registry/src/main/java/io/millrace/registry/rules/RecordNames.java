@@ -66,7 +66,8 @@ public final class RecordNames {
           : schema.name().stream().collect(toUnmodifiableSet());
     } catch (RuntimeException unreadable) {
       TaskFailures.reportIfBug(unreadable);
-      return Set.of(); // the schema is registered all the same, so its records must pass
+      // The schema is registered although it cannot be parsed, so its records must pass.
+      return Set.of();
     }
   }
 
