@@ -99,7 +99,10 @@ final class AclsExplainCommand implements Callable<Integer> {
         : ExitCode.FAILED;
   }
 
-  /** Groups alone stand for a member who has no ACLs of their own. */
+  /**
+   * The users to explain. If only groups were given, that is a member of those groups without ACLs
+   * of their own.
+   */
   private List<Principal> users() {
     List<Principal> users = subjects.principals().stream().filter(one -> !one.isGroup()).toList();
     return users.isEmpty() ? List.of(Principal.EVERYONE) : users;

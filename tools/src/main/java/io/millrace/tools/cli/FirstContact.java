@@ -105,7 +105,7 @@ final class FirstContact {
     } catch (SocketTimeoutException e) {
       return "no answer within " + timeoutMs + " ms";
     } catch (ConnectException e) {
-      // Otherwise the kernel has given up, which takes more than a minute.
+      // The kernel's own timeout throws the same exception, but only after more than a minute.
       return timeoutMs <= 60_000 ? "connection refused" : "connection refused or timed out";
     } catch (UnknownHostException e) {
       return "unknown host";

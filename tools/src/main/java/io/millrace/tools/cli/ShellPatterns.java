@@ -25,7 +25,7 @@ public final class ShellPatterns {
         if (!takesExpression(option, parsed)) {
           continue;
         }
-        // In a search for text, "colou?r" is more likely what it seems.
+        // In --grep, a question mark is probably meant as in "colou?r", so only * is suspect there.
         String meant = translate(value, option.longestName().equals("--grep") ? "*" : "*?");
         if (!meant.equals(value)) {
           Console.warn(

@@ -28,8 +28,8 @@ final class DeletedTopicChoice {
   }
 
   /**
-   * The topics to purge. A log that stays until it is purged must be the only choice, so that a
-   * script which deletes and purges a topic does not erase that log too.
+   * The topics to purge. A set-aside log without an expiry is chosen only if no deleted topic has
+   * that name, so that a script which deletes and purges a topic does not erase that log too.
    */
   List<DeletedTopic> toPurge(DeletedTopics all, String name) {
     List<DeletedTopic> named = among(all, name);

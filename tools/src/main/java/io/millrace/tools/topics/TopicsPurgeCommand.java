@@ -88,7 +88,8 @@ final class TopicsPurgeCommand implements Callable<Integer> {
   }
 
   /**
-   * Such logs have the name of a topic that usually still exists, and that a purge leaves alone.
+   * A superseded log usually has the name of a topic that still exists. A purge leaves that topic
+   * alone.
    */
   private static boolean isSuperseded(DeletedTopic topic) {
     return topic.reason() == DeletedTopic.Reason.SUPERSEDED;
