@@ -34,7 +34,10 @@ public final class DiskMeter {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** This is longer than any pause of paced work. */
+  /**
+   * For how long a class of work counts as active after its last progress. This is longer than any
+   * pause of paced work.
+   */
   private static final long ACTIVE_NANOS = 2 * SECOND_NANOS;
 
   private static final long SLOW_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -48,7 +51,7 @@ public final class DiskMeter {
   /** A flush pass that takes this long counts as a queue for the disk, however few bytes it has. */
   private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Work that yields fully rests this many times as long as it runs. */
+  /** At full pressure, background work rests this many times as long as it has run. */
   private static final int MAX_REST_FACTOR = 3;
 
   /**

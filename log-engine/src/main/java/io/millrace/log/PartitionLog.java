@@ -139,7 +139,10 @@ public interface PartitionLog {
    */
   AppendResult appendAsFollower(MemoryRecords batches);
 
-  /** The same for records that producers may not be waiting for. */
+  /**
+   * Appends as a follower, and tells the disk's meter whether producers are waiting for these
+   * records or they belong to a catch-up or a move.
+   */
   @Internal
   default AppendResult appendAsFollower(MemoryRecords batches, DiskMeter.Work work) {
     return appendAsFollower(batches);

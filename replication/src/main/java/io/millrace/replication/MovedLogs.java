@@ -106,7 +106,7 @@ final class MovedLogs {
     closed = true;
   }
 
-  /** Null unless the move is certain. */
+  /** The partition's state if it has certainly moved away from this broker; otherwise null. */
   private @Nullable PartitionImage stateIfMoved(TopicPartitionId id) {
     MetadataImage image = applied.get();
     return new ErasureGate(image).hasMoved(id, context.nodeId()) && !isHistoryInDoubt.getAsBoolean()
@@ -114,7 +114,10 @@ final class MovedLogs {
         : null;
   }
 
-  /** A verdict is used at once or not at all, because the leader can lose its records later. */
+  /**
+   * Applies the result of a comparison, or drops it if the leader epoch has changed. It is never
+   * kept for later, because the leader can lose its records meanwhile.
+   */
   private void finish(Moved moved, PartitionImage compared, @Nullable Verdict verdict) {
     TopicPartitionId id = moved.id();
     if (closed || !moved.equals(states.get(id))) {

@@ -430,7 +430,10 @@ final class ReplicaRole {
         && logEnd != state.remote().endOffset();
   }
 
-  /** A new source may have removed the tombstones and markers for records that were copied. */
+  /**
+   * Whether a copy of a compacted log has a new source, which may have removed the tombstones and
+   * markers for records that were already copied.
+   */
   private boolean mayMissDeletions(PartitionImage state) {
     PartitionImage before = lastWithLeader;
     int self = context.nodeId();

@@ -71,7 +71,8 @@ final class ListenerHosts {
       probe.bind(new InetSocketAddress(address, 0));
       return false;
     } catch (IOException e) {
-      // Only the text tells this error from a lack of ports. The listener reports all others.
+      // Only the message tells a foreign address from other errors, such as a lack of ports. The
+      // listener reports those others when it binds.
       return String.valueOf(e.getMessage()).contains("assign requested address");
     }
   }

@@ -380,7 +380,10 @@ final class Readers<K, V> {
       }
     }
 
-    /** The record in another thread's {@code onNext}, while this thread serves the group. */
+    /**
+     * The record that is still in another thread's {@code onNext} and must not be committed; null
+     * if there is none.
+     */
     private @Nullable ConsumerRecord<K, V> unfinished() {
       return hasStandIn || (isOver() && deliverer != Thread.currentThread()) ? delivering : null;
     }

@@ -64,7 +64,10 @@ public final class Meters implements ClientMetrics {
     gauge(Metric.LAG_MAX, () -> lag().values().stream().reduce(0L, Long::max));
   }
 
-  /** Sets a task that adds what hot paths have not reported yet. Any reading thread runs it. */
+  /**
+   * Sets a task that runs before each reading, on the reader's thread, to add the counts that hot
+   * paths have not reported yet.
+   */
   @Internal
   public void beforeReading(Runnable task) {
     flush = task;

@@ -263,7 +263,8 @@ final class CleanerWorker {
     DiskMeter meter = cleaner.host.meter();
     meter.count(DiskMeter.Work.BACKGROUND, bytes);
     long limited = cleaner.budget.rate.charge(bytes);
-    // On a disk that is short of space, producers wait for the cleaning.
+    // Do not yield on a disk that is short of space, because producers need the space that the
+    // cleaning frees.
     long nanos = Math.max(limited, cleaner.host.space().isShort() ? 0 : meter.restNanos(tookNanos));
     Runnable next = limited < RateLimit.LONGEST_WAIT_NANOS ? () -> step(run) : () -> rest(run, 0);
     if (nanos == 0) {

@@ -74,10 +74,16 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
    */
   private static final int LOGS_PER_SEARCH = 200;
 
-  /** A commit queues behind this much of each load. At 125 MB/s, that takes 2 ms. */
+  /**
+   * How much a load asks the kernel for at a time while producers are writing. A commit can queue
+   * behind one such step, which takes 2 ms at 125 MB/s.
+   */
   private static final int LOAD_STEP_BYTES = 256 << 10;
 
-  /** The kernel ignores the part of a step that exceeds the disk's largest request. */
+  /**
+   * How much a load asks the kernel for at a time while no producer is writing. Larger steps would
+   * gain nothing, because the kernel ignores what exceeds the disk's largest request.
+   */
   private static final int LARGE_LOAD_STEP_BYTES = 1 << 20;
 
   private final LogStorage storage;

@@ -30,7 +30,10 @@ final class Salvage {
   private final LogRecovery.Removal removal;
   private final boolean expires;
 
-  /** Has the name of an erased log, so that a start removes an unfinished copy. */
+  /**
+   * The directory of the copy. It is named like an erased log, so that a start removes an
+   * unfinished copy.
+   */
   private final String directory;
 
   private long start = -1;

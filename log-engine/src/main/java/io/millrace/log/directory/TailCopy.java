@@ -94,7 +94,9 @@ final class TailCopy {
         done.complete(null);
       }
     } catch (TooManyOpenFilesException e) {
-      throw e; // The step is repeated, because a failure can cost the replica its whole log.
+      // Throwing makes the flush loop repeat the step. Giving up could cost the replica its whole
+      // log.
+      throw e;
     } catch (IOException | RuntimeException e) {
       done.completeExceptionally(e);
       storage.delete(directory);
@@ -124,7 +126,10 @@ final class TailCopy {
     }
   }
 
-  /** A read from memory would go on into the next segment. */
+  /**
+   * Reads up to the end of a segment. Without that bound, a read from memory would go on into the
+   * next segment.
+   */
   private LogRead readInOneSegment(long from) {
     long boundary = Math.min(end, segmentAfter(from));
     LogRead read = log.read(from, STEP_BYTES, boundary, true);

@@ -132,7 +132,10 @@ final class WriteBehind {
     return file == null ? 0 : file.pendingBytes();
   }
 
-  /** Counts only journaled bytes, because the others are about to get a flush of their own. */
+  /**
+   * Whether enough has been journaled to flush a piece beside a reader. Other bytes do not count,
+   * because they are about to get a flush of their own.
+   */
   private boolean hasPiece(SegmentedLog log, int bytes) {
     return pendingBytes(log) - log.unflushedBytes() >= bytes && hasReader.getAsBoolean();
   }

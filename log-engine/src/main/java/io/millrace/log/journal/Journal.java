@@ -113,8 +113,9 @@ public final class Journal implements Closeable {
   private final AtomicBoolean hasDeletedRecords = new AtomicBoolean();
 
   /**
-   * The logs that either half has writes of. Changed under the lock, and a log leaves only when its
-   * entries are durably gone. So a thread that does not find a log here needs no lock.
+   * The logs that have entries in either file of the journal. Changed under the lock, and a log
+   * leaves only when its entries are durably gone. So a thread that does not find a log here needs
+   * no lock.
    */
   private final Set<String> logsWithEntries = new ConcurrentSkipListSet<>();
 

@@ -220,7 +220,10 @@ final class LogReader {
     return read;
   }
 
-  /** Comes before any read of the segment, because even one header starts the read-ahead. */
+  /**
+   * Loads the range of a read into the page cache. Call this before any read of the segment,
+   * because reading even one header starts the kernel's read-ahead.
+   */
   private void loadPages(long fromOffset, int maxBytes, boolean minOneBatch) {
     Segment segment = state.segments.floor(fromOffset);
     if (segment == null) {

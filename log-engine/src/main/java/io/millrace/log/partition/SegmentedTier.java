@@ -82,7 +82,9 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
           long uploadedEnd = Math.min(keptFrom, state.uploadedEnd());
           Segment active = state.segments.active();
           if (active.endPosition() > 0 && active.baseOffset() < uploadedEnd) {
-            log.rollEarly(); // a follower's segment boundaries differ from those of the uploads
+            // A follower's segments end at other offsets than the uploads, so its active segment
+            // can have uploaded records.
+            log.rollEarly();
           }
           long left = bytes;
           long end = 0;

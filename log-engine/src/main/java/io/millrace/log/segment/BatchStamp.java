@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public record BatchStamp(long nextOffset, int position, int origin, int records, int crc) {
   static final int BYTES = 2 * Long.BYTES + 4 * Integer.BYTES;
 
-  /** Negative, unlike the offsets and times with which files without a stamp end. */
+  /**
+   * Marks a stamp. Files without a stamp end with an offset or a time, so a negative number cannot
+   * be mistaken for their content.
+   */
   private static final long MAGIC = 0xd37a_6d70_5354_4d50L;
 
   static BatchStamp of(BatchScanner batch) {

@@ -85,7 +85,7 @@ public final class SegmentCheckpoint {
     return producers;
   }
 
-  /** A copy with another form of the same {@link #producers}. */
+  /** A copy in which {@link #producers} is replaced by another encoding of the same state. */
   public SegmentCheckpoint withProducers(byte[] snapshot) {
     return new SegmentCheckpoint(baseOffset, end, firstAppendMs, outline, aborted, snapshot);
   }

@@ -30,7 +30,10 @@ final class SegmentIndex {
   /** The number of the first entry of the last region. Only the writer uses it. */
   private int lastHead;
 
-  /** The entries up to this position came from files, which may be those of other bytes. */
+  /**
+   * The entries up to this position came from files. Such a file may describe an earlier version of
+   * the segment, so these entries are checked before use.
+   */
   private volatile int storedUpTo = -1;
 
   SegmentIndex(long baseOffset, IndexPages pages) {
@@ -184,7 +187,10 @@ final class SegmentIndex {
         && IndexPages.regionOf(entries.get(number)) != IndexPages.regionOf(entries.get(number + 1));
   }
 
-  /** A file can be left from records that were truncated or compacted since. */
+  /**
+   * Whether a batch with the entry's offset begins at its position. An index file can be left over
+   * from records that were truncated or compacted since.
+   */
   private boolean beginsBatch(Entry entry, LogFile records) {
     ByteBuffer offset = ByteBuffer.allocate(Long.BYTES);
     try {

@@ -95,7 +95,10 @@ final class CachedDescriptor<D> {
     update(now -> now.plusCalls(-1));
   }
 
-  /** A write counts only now, because a flush that began during the write may not include it. */
+  /**
+   * Releases the descriptor, and counts the write. Counting it earlier would be wrong, because a
+   * flush that began during the write may not include it.
+   */
   void releaseAfterWrite() {
     update(State::afterWrite);
   }

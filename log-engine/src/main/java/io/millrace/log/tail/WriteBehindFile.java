@@ -233,7 +233,7 @@ public final class WriteBehindFile implements LogFile {
     if (position + length <= writtenEnd()) {
       return file.slice(position, length);
     }
-    // Rare, because readers get pending bytes from the tail cache.
+    // This copy is rarely needed, because readers get pending bytes from the tail cache.
     ByteBuffer copy = ByteBuffer.allocate(length);
     if (read(copy, position) < length) {
       throw closed();

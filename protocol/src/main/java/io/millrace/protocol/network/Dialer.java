@@ -343,7 +343,10 @@ public final class Dialer<T> {
     }
   }
 
-  /** A peer's objection says more than a closed port at another address of its name. */
+  /**
+   * The failure to report. A peer's refusal of the handshake says more than a closed port at
+   * another of its addresses.
+   */
   private Throwable mostTellingFailure() {
     if (lookUpFailure != null) {
       Throwable cause = unwrap(lookUpFailure);

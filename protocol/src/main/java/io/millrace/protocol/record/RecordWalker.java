@@ -190,7 +190,10 @@ final class RecordWalker {
     return length;
   }
 
-  /** As in Confluent's deserializers, the last header with the name counts before the data. */
+  /**
+   * Reads the ids of a record. As in Confluent's deserializers, an id in a header takes precedence
+   * over one in the data, and the last such header wins.
+   */
   private void readSchemaIds(SchemaIds ids, int keyLength, long end, int index)
       throws BadRecord, IOException {
     readId(ids.key, keyLength, end, index);

@@ -71,7 +71,7 @@ public final class VoterConnection implements AutoCloseable {
   }
 
   /**
-   * The same with another first exchange than the greeting.
+   * Connects to an address of the voter at which the caller's first exchange succeeds.
    *
    * @param first runs after the login, perhaps at several addresses; a failure rules out the
    *     address

@@ -112,7 +112,7 @@ public final class Peer {
     }
   }
 
-  /** Whether there is a claim to check, and the user is known. */
+  /** Whether the peer's claim to be a broker can be checked now, because its user is known. */
   boolean isClaimDue() {
     return uncheckedClaim != null && (sasl == null || !identity.isAnonymous());
   }

@@ -111,7 +111,10 @@ final class IdScan implements SchemaIdField.Visitor {
     return named.stream().map(Suspect::reason).toList();
   }
 
-  /** How many records have the same suspects, for the first {@link #MAX_DISTINCT} kinds. */
+  /**
+   * Counts the records for each combination of suspect key and value, up to {@link #MAX_DISTINCT}
+   * combinations.
+   */
   Map<List<Suspect>, Integer> recordsBySuspects() {
     return recordsBySuspects;
   }

@@ -56,7 +56,8 @@ final class LateVerdicts {
       Snapshot snapshot, Map<List<Suspect>, Integer> kinds, SchemaIndex index) {
     boolean mustParse = false;
     for (List<Suspect> suspects : kinds.keySet()) {
-      for (Suspect suspect : suspects) { // no early exit: a lookup starts the schema's parsing
+      // Look up every suspect, because each lookup starts the parsing of its schema.
+      for (Suspect suspect : suspects) {
         mustParse |= suspect.verdictOf(snapshot) == Verdict.UNPARSED;
       }
     }

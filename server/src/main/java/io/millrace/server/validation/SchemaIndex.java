@@ -44,7 +44,10 @@ public interface SchemaIndex {
   enum Verdict {
     REGISTERED,
     MISSING,
-    /** The names in the schema are needed. Ask again after {@link SchemaIndex#parsed}. */
+    /**
+     * The verdict depends on the names in a schema that is not parsed yet. Ask again after {@link
+     * SchemaIndex#parsed}.
+     */
     UNPARSED
   }
 

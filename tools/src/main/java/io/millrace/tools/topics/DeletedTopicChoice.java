@@ -42,7 +42,10 @@ final class DeletedTopicChoice {
     return lasting.isEmpty() ? named : List.of(only(lasting));
   }
 
-  /** Any failover can add logs that expire, so they must not make a name ambiguous. */
+  /**
+   * Leaves out the logs that expire. Any failover can add such logs, so they must not make a name
+   * ambiguous.
+   */
   private static List<DeletedTopic> lasting(List<DeletedTopic> named) {
     return named.stream().filter(topic -> !topic.expires()).toList();
   }

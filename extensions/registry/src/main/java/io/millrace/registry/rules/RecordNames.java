@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordNames {
   private static final int BYTES_PER_NAME = 150;
 
-  /** An import can give a deleted id to another schema. */
+  /** The key includes the GUID, because an import can give a deleted id to another schema. */
   private record Key(int id, String guid) {}
 
   private final Executor thread;

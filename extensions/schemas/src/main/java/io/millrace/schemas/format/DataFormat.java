@@ -22,7 +22,10 @@ public interface DataFormat {
    */
   byte[] encode(String text);
 
-  /** Like {@link #encode}, but keeps the parts of the original that its text has not shown. */
+  /**
+   * Encodes the edited text of a record like {@link #encode}, but keeps the parts of the original
+   * bytes that the text could not show, such as undeclared Protobuf fields.
+   */
   default byte[] edit(byte[] original, String text) {
     return encode(text);
   }

@@ -102,7 +102,8 @@ final class TokenHandlers {
       return error;
     }
     boolean isOwn = owner.equals(context.identity().principal());
-    if (isOwn && !context.identity().groups().isEmpty()) { // a token cannot carry the groups
+    // A token cannot carry the user's groups, so it would escape their denials.
+    if (isOwn && !context.identity().groups().isEmpty()) {
       return ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
     }
     if (!isOwn && !mayCreateFor(context, owner)) {
