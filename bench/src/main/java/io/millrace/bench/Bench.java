@@ -27,6 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SchemasCommand.class,
       ValidationCommand.class,
       TieredCommand.class,
+      ZonesCommand.class,
       LinkCommand.class,
       PartitionsCommand.class,
       NodesCommand.class,

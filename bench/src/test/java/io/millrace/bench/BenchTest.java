@@ -63,6 +63,12 @@ class BenchTest {
   }
 
   @Test
+  void zones_refusesRunsThatMeasureNothing() {
+    assertThat(refusal("zones", "--seconds=0")).contains("must be at least 1", "10, 0, 3");
+    assertThat(refusal("zones", "neighbor", "--only=kafka")).contains("only Millrace");
+  }
+
+  @Test
   void missingJars_comeWithAdvice() {
     assertThatIOException()
         .isThrownBy(() -> Bench.classPath("absent"))

@@ -37,6 +37,16 @@ public final class KafkaLibrary implements Library {
       }
 
       @Override
+      public void send(byte @Nullable [] key, byte[] value, Runnable onAnswer) {
+        producer.send(
+            new ProducerRecord<>(topic, key, value),
+            (metadata, failure) -> {
+              check.onCompletion(metadata, failure);
+              onAnswer.run();
+            });
+      }
+
+      @Override
       public void flush() {
         producer.flush();
       }

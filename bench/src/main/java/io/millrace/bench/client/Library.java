@@ -17,6 +17,9 @@ public interface Library {
   interface Writer extends AutoCloseable {
     void send(byte @Nullable [] key, byte[] value);
 
+    /** Runs the action when the record is acknowledged or has failed. */
+    void send(byte @Nullable [] key, byte[] value, Runnable onAnswer);
+
     void flush();
 
     @Override

@@ -41,6 +41,16 @@ public final class MillraceLibrary implements Library {
       }
 
       @Override
+      public void send(byte @Nullable [] key, byte[] value, Runnable onAnswer) {
+        producer.send(
+            ProducerRecord.of(topic, key, value),
+            (metadata, failure) -> {
+              check.onCompletion(metadata, failure);
+              onAnswer.run();
+            });
+      }
+
+      @Override
       public void flush() {
         producer.flush();
       }
