@@ -1,5 +1,6 @@
 package io.millrace.store;
 
+import io.millrace.api.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +21,14 @@ public interface Bucket extends AutoCloseable {
   List<ListedObject> list(String prefix, String after) throws IOException;
 
   void delete(List<String> keys) throws IOException;
+
+  /**
+   * @param keys sorted, and close together in the listing
+   */
+  @Internal
+  default void deleteAllVersions(List<String> keys) throws IOException {
+    delete(keys);
+  }
 
   int abortUploads(long beforeMillis) throws IOException;
 

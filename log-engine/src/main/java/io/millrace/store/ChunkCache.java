@@ -1,5 +1,6 @@
 package io.millrace.store;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ public final class ChunkCache {
   private final Map<Chunk, Download> chunks = new HashMap<>();
   private final Set<Download> leastRecentFirst = new LinkedHashSet<>();
   private long usedBytes;
+  private long lentBytes;
 
   public ChunkCache(ObjectStore store, Clock clock, long capacityBytes, int chunkBytes) {
     if (chunkBytes < 1 || capacityBytes < chunkBytes) {
@@ -85,7 +87,28 @@ public final class ChunkCache {
     this.chunkBytes = chunkBytes;
   }
 
-  /** The bytes that are cached or being downloaded. */
+  /**
+   * Reserves heap for another transfer to or from the store, until {@link #giveBack}. Readers keep
+   * half of the capacity, and all bytes that they are waiting for.
+   */
+  @Internal
+  public synchronized boolean tryBorrow(int bytes) {
+    if (lentBytes + bytes > capacityBytes / 2
+        || !makeRoom(capacityBytes - bytes, Need.AHEAD, List.of())) {
+      return false;
+    }
+    lentBytes += bytes;
+    usedBytes += bytes;
+    return true;
+  }
+
+  @Internal
+  public synchronized void giveBack(int bytes) {
+    lentBytes -= bytes;
+    usedBytes -= bytes;
+  }
+
+  /** The bytes that are cached, borrowed or being downloaded. */
   public synchronized long usedBytes() {
     return usedBytes;
   }
@@ -144,7 +167,7 @@ public final class ChunkCache {
       missing = parts.stream().filter(part -> !leastRecentFirst.contains(part)).toList();
       // A batch that is larger than the whole cache must be readable too, so it may evict
       // everything else and exceed the capacity.
-      long limit = Math.max(capacityBytes, bytesOf(parts));
+      long limit = Math.max(capacityBytes, bytesOf(parts) + lentBytes);
       if (!missing.isEmpty() && !makeRoom(limit - bytesOf(missing), Need.PARTLY_READ, parts)) {
         return CompletableFuture.failedFuture(
             new StoreException(

@@ -159,13 +159,18 @@ public final class DirectoryBucket implements Bucket {
     } catch (NoSuchFileException e) {
       requireMounted();
       // An empty root may be an unmounted disk, so it does not prove that the object is missing.
-      throw children(root).isEmpty()
+      throw children(root).stream().allMatch(DirectoryBucket::isTransient)
           ? new StoreException(
               StoreException.Kind.FAILED,
               root + " is missing or empty; check that its disk is mounted",
               e)
           : StoreException.missing(key);
     }
+  }
+
+  /** The relay writes without a claim, so its files can also be in a bare mount point. */
+  private static boolean isTransient(Path entry) {
+    return entry.endsWith(UPLOADS) || entry.endsWith(ObjectStore.RELAY_DIRECTORY);
   }
 
   private static ByteBuffer read(String key, FileChannel channel, long position, int length)

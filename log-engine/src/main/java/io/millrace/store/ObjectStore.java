@@ -1,5 +1,6 @@
 package io.millrace.store;
 
+import io.millrace.api.Internal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
  * writes, because some stores ignore the condition.
  */
 public interface ObjectStore {
+  /** The directory of the relay's objects, which are needed for only a few seconds. */
+  @Internal String RELAY_DIRECTORY = "relay";
 
   /** Completes when the whole object is durable and verified. Readers never see a part of it. */
   CompletableFuture<Void> put(String key, ObjectContent content);
@@ -31,6 +34,12 @@ public interface ObjectStore {
 
   /** Deletes objects. It is not an error if some are already gone. */
   CompletableFuture<Void> delete(List<String> keys);
+
+  /** Like {@link #delete}, but a bucket that keeps versions keeps none of these objects. */
+  @Internal
+  default CompletableFuture<Void> deleteAllVersions(List<String> keys) {
+    return delete(keys);
+  }
 
   /** Discards the unfinished uploads that began before a time, and returns their number. */
   CompletableFuture<Integer> abortUploads(long beforeMillis);

@@ -2,6 +2,7 @@ package io.millrace.store;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.IdleThreadExecutor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,10 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
 
   private interface Call<T> {
     T run() throws IOException;
+  }
+
+  private interface Deletion {
+    void run(List<String> keys) throws IOException;
   }
 
   private final Bucket bucket;
@@ -103,12 +108,22 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> delete(List<String> keys) {
+    return delete(keys, bucket::delete);
+  }
+
+  @Internal
+  @Override
+  public CompletableFuture<Void> deleteAllVersions(List<String> keys) {
+    return delete(keys, bucket::deleteAllVersions);
+  }
+
+  private CompletableFuture<Void> delete(List<String> keys, Deletion deletion) {
     return submit(
             smallCalls,
             Operation.DELETE,
             () -> {
               guard.checkDeletion();
-              bucket.delete(keys);
+              deletion.run(keys);
               return keys;
             })
         .thenAccept(deleted -> {});

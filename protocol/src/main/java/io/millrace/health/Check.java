@@ -233,6 +233,24 @@ public enum Check {
       "Consumers of {topic} cannot read the records of these partitions.",
       "Add the missing partitions with 'millrace topics alter', and run 'millrace storage repair'. New records follow the uploaded ones, so set back the groups that had read further.",
       "millrace topics describe {topic}"),
+  RELAY_STOPPED(
+      Severity.WARNING,
+      "brokers on which the relay has stopped",
+      "The records cross racks directly, so the relay saves nothing. No record is at risk.",
+      "Test the object store with the settings of broker {node}. The relay resumes by itself.",
+      "millrace storage check FILE"),
+  RELAY_UNAVAILABLE(
+      Severity.WARNING,
+      "topics that cannot use the relay",
+      "The records of {topic} go directly to and from broker {node}.",
+      "Add the missing setting to the broker's file and restart the broker, or turn the relay off.",
+      "millrace configs alter --topic {topic} remote.relay.enable=false"),
+  RELAY_OBJECTS_KEPT(
+      Severity.WARNING,
+      "brokers that cannot delete the objects of the relay",
+      "The objects under relay/ pile up in the store.",
+      "Test the object store with the settings of broker {node}. A bucket that keeps versions also needs the permissions s3:ListBucketVersions and s3:DeleteObjectVersion.",
+      "millrace storage check FILE"),
   STRAY_OBJECTS(
       Severity.WARNING,
       "unknown topics in the object store",

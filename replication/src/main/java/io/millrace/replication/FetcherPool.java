@@ -6,6 +6,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.DiskMeter;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
@@ -24,13 +25,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fetchers of this broker: for each leader that it follows, separate ones for each purpose.
  * Those that copy replicas that are far behind get much more with each fetch, and would otherwise
- * delay the records that producers are waiting for.
+ * delay the records that producers are waiting for. So would the slow rounds of the relay.
  *
  * <p>A leader has up to {@code num.replica.fetchers} fetchers to follow, and as many to catch up.
  * Moves have a pace, which more fetchers would only have to share.
  */
 @ConfinedTo("the registry's loop")
 final class FetcherPool {
+
+  private static final int RELAY_WAIT_MS = 250;
+
+  /** At this size, the requests to the store cost a seventh of the traffic that they save. */
+  private static final int RELAY_MIN_BYTES = 2 << 20;
 
   /** The settings that decide which fetchers can take a partition. */
   private record Limits(int fetchers, int batchBytes) {
@@ -86,7 +92,7 @@ final class FetcherPool {
     Slot slot =
         placement.add(
             target.leaderId(),
-            target.purpose(),
+            purposeOf(target),
             limits.fetchers(),
             target.id().topicId(),
             limits.batchBytes());
@@ -94,16 +100,48 @@ final class FetcherPool {
     fetchers.computeIfAbsent(slot, free -> start(free, limits.fetchers())).add(target);
   }
 
-  /** Whether a partition got its fetcher under settings that have changed since. */
+  /** Whether a partition got its fetcher under settings or metadata that have changed since. */
   boolean isOutdated(TopicPartitionId id) {
     Assignment assignment = assignments.get(id);
-    return assignment != null && !assignment.limits().equals(limitsOf(assignment.target()));
+    return assignment != null
+        && (assignment.slot().purpose() != purposeOf(assignment.target())
+            || !assignment.limits().equals(limitsOf(assignment.target())));
+  }
+
+  private Purpose purposeOf(FetchTarget target) {
+    return target.purpose() == Purpose.FOLLOW && usesRelay(target)
+        ? Purpose.RELAY
+        : target.purpose();
+  }
+
+  /**
+   * Only replicas in sync use the relay. Any other replica would always be a round behind the high
+   * watermark, and could never join.
+   */
+  private boolean usesRelay(FetchTarget target) {
+    if (!connections.hasRelay() || !topicConfigs.isRelayed(target.id().topic())) {
+      return false;
+    }
+    MetadataImage now = image.get();
+    PartitionImage state = now.topics().partition(target.id().topicId(), target.id().partition());
+    String own = rackOf(now, config.nodeId());
+    String leaders = rackOf(now, target.leaderId());
+    return state != null
+        && state.isr().contains(config.nodeId())
+        && own != null
+        && leaders != null
+        && !own.equals(leaders);
+  }
+
+  private static @Nullable String rackOf(MetadataImage image, int brokerId) {
+    BrokerImage broker = image.cluster().broker(brokerId);
+    return broker == null ? null : broker.rack();
   }
 
   private Limits limitsOf(FetchTarget target) {
     int count =
         switch (target.purpose()) {
-          case FOLLOW, CATCH_UP ->
+          case FOLLOW, RELAY, CATCH_UP ->
               settings.getOr(DynamicBrokerConfigs.REPLICA_FETCHERS, connections.fetchersAtStart());
           case MOVE, URGENT_MOVE -> 1;
         };
@@ -115,17 +153,36 @@ final class FetcherPool {
   private ReplicaFetcher start(Slot slot, int fetchersOfLeader) {
     counts.merge(slot.purpose(), 1, Integer::sum);
     int leaderId = slot.leaderId();
+    boolean isRelayed = slot.purpose() == Purpose.RELAY;
+    var current = new CurrentFetcherConfig(config, image);
     return new ReplicaFetcher(
         leaderId,
         connections.loopFor(leaderId, slot.index()),
-        connections.connect(leaderId, slot.index()),
-        new CurrentFetcherConfig(config, image),
+        isRelayed
+            ? connections.connectWithRelay(leaderId, slot.index())
+            : connections.connect(leaderId, slot.index()),
+        isRelayed ? () -> forRelay(current.get()) : current,
         limitFor(slot.purpose(), fetchersOfLeader));
+  }
+
+  /**
+   * Each object costs a request, so the leader gathers records for a while. Rounds are long, so one
+   * busy partition may fill a whole response.
+   */
+  private static FetcherConfig forRelay(FetcherConfig usual) {
+    return new FetcherConfig(
+        usual.nodeId(),
+        usual.brokerEpoch(),
+        Math.min(usual.maxWaitMs(), RELAY_WAIT_MS),
+        RELAY_MIN_BYTES,
+        usual.responseMaxBytes(),
+        usual.responseMaxBytes(),
+        usual.backoffMs());
   }
 
   private CopyLimit limitFor(Purpose purpose, int fetchersOfLeader) {
     return switch (purpose) {
-      case FOLLOW -> CopyLimit.NONE;
+      case FOLLOW, RELAY -> CopyLimit.NONE;
       case CATCH_UP ->
           new SharedThrottle(
               throttle, () -> Math.min(fetchersOfLeader, counts.getOrDefault(purpose, 0)));

@@ -40,6 +40,18 @@ public interface FetcherSource {
     return CompletableFuture.failedFuture(new IOException(this + " cannot ask broker " + leaderId));
   }
 
+  /** Whether this broker has an object store through which it can fetch. */
+  @Internal
+  default boolean hasRelay() {
+    return false;
+  }
+
+  /** Like {@link #connect(int, int)}, but large responses may come through the object store. */
+  @Internal
+  default LeaderEndpoint connectWithRelay(int leaderId, int index) {
+    return connect(leaderId, index);
+  }
+
   /** The number of fetchers for each leader, unless another one is set at run time. */
   @Internal
   default int fetchersAtStart() {

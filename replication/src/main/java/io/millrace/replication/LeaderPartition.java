@@ -612,7 +612,10 @@ final class LeaderPartition implements PartitionRole {
       return;
     }
     long now = context.clock().monotonicNanos();
-    var pending = new PendingProduces.Pending(requiredEnd, now, deadlineNanos, result, done);
+    // A write that waits for the relay would make an idle broker seem too busy for moves.
+    boolean isMetered = acks == 1 || !context.topicConfigs().isRelayed(log.id().topic());
+    var pending =
+        new PendingProduces.Pending(requiredEnd, now, deadlineNanos, isMetered, result, done);
     if (acks == 1) {
       awaitingDisk.add(pending);
       awaitingDisk.reached(log.durableEndOffset());

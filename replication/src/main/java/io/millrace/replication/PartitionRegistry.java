@@ -461,6 +461,7 @@ public final class PartitionRegistry implements ImageListener {
     ReplicatedPartition known = states.partition(id);
     if (known != null) {
       known.apply(state, target -> onRole(known, target));
+      changeFetcherIfOutdated(known);
     } else if (now instanceof Closing || now instanceof AwaitingName) {
       LOG.debug("a replica waits for the log of a deleted topic to close partition={}", id);
     } else if (states.isNameClosing(id)) {
@@ -714,6 +715,10 @@ public final class PartitionRegistry implements ImageListener {
 
   private void reconfigure(ReplicatedPartition partition) {
     partition.reconfigure();
+    changeFetcherIfOutdated(partition);
+  }
+
+  private void changeFetcherIfOutdated(ReplicatedPartition partition) {
     if (fetchers.isOutdated(partition.id())) {
       partition.renewFetchTarget();
       // All partitions leave before the first new target arrives, so that they spread evenly.

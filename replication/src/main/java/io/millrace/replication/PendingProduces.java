@@ -19,12 +19,14 @@ final class PendingProduces {
 
   /**
    * @param requiredEnd the request completes when the awaited offset reaches this
+   * @param isMetered false if the wait says nothing about the load of the disks
    * @param result the answer then: success, or why the records were rejected
    */
   record Pending(
       long requiredEnd,
       long appendedNanos,
       long deadlineNanos,
+      boolean isMetered,
       ProduceResult result,
       CompletableFuture<ProduceResult> done) {}
 
@@ -37,7 +39,7 @@ final class PendingProduces {
 
   void add(Pending pending) {
     queue.addLast(pending);
-    meter.addWaiting(1);
+    meter.addWaiting(pending.isMetered() ? 1 : 0);
   }
 
   boolean isEmpty() {
@@ -49,8 +51,10 @@ final class PendingProduces {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
       queue.removeFirst();
-      meter.addWaiting(-1);
-      meter.answered(head.appendedNanos());
+      if (head.isMetered()) {
+        meter.addWaiting(-1);
+        meter.answered(head.appendedNanos());
+      }
       head.done().complete(head.result());
     }
   }
@@ -59,7 +63,7 @@ final class PendingProduces {
   void failAll(ErrorCode error, String reason) {
     List<Pending> all = new ArrayList<>(queue);
     queue.clear();
-    meter.addWaiting(-all.size());
+    meter.addWaiting(-countMetered(all));
     for (Pending pending : all) {
       pending.done().complete(ProduceResult.failed(error, reason));
     }
@@ -80,7 +84,7 @@ final class PendingProduces {
           }
           return due;
         });
-    meter.addWaiting(-expired.size());
+    meter.addWaiting(-countMetered(expired));
     for (Pending pending : expired) {
       pending
           .done()
@@ -90,6 +94,10 @@ final class PendingProduces {
                   waitedFor + " did not reach offset " + pending.requiredEnd() + " in time"));
     }
     return !expired.isEmpty();
+  }
+
+  private static int countMetered(List<Pending> produces) {
+    return (int) produces.stream().filter(Pending::isMetered).count();
   }
 
   /** The time until the earliest deadline, at least 0; very long without waiting requests. */

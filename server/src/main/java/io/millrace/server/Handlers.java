@@ -35,10 +35,13 @@ import io.millrace.server.handler.view.ViewRoutes;
 import io.millrace.server.hosting.ShareService;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.relay.Relay;
+import io.millrace.server.relay.RelayRequirements;
 import io.millrace.server.validation.SchemaIndex;
 import io.millrace.server.validation.SchemaValidator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The request handlers of a broker. Clients see exactly these APIs. */
@@ -93,10 +96,19 @@ final class Handlers {
     node.health().add("clients that stay with a follower", misdirected::report);
     routes.addAll(recordRoutes(misdirected, random));
     routes.addAll(adminRoutes(dispatcher));
+    addRelay(routes);
     routes.replaceAll(new ViewRoutes(dispatcher, views, misdirected)::addTo);
     routes.replaceAll(misdirected::addTo);
     dispatcher.add(routes);
     return dispatcher;
+  }
+
+  private void addRelay(List<Route<?>> routes) {
+    Optional<Relay> relay = node.parts().find(Relay.class);
+    relay.ifPresent(present -> routes.replaceAll(present::addTo));
+    var requirements =
+        new RelayRequirements(node.nodeId(), relay.isPresent(), metadata::image, storage.settings);
+    node.health().add("the settings for the relay", requirements::report);
   }
 
   private List<Route<?>> recordRoutes(MisdirectedClients misdirected, SplittableRandom random) {

@@ -59,6 +59,7 @@ final class NodeStart {
       MetadataClient metadata = quorum.metadata().client();
       var restore = services.start(new RestoreCheck(context.nodeId(), logs, quorum));
       var objects = services.start(new ObjectStoreService(context, metadata));
+      services.start(new RelayService(context, objects.bucket()));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       services.start(mbeans.ofBroker(broker.runtime(), listeners.server().loops()));

@@ -5,6 +5,7 @@ import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.server.config.RemoteStorageConfig;
 import io.millrace.server.storage.ClusterMetadata;
 import io.millrace.server.storage.ClusterStore;
+import io.millrace.store.Bucket;
 import io.millrace.store.BucketAddress;
 import io.millrace.store.ChunkCache;
 import io.millrace.store.RemoteStorage;
@@ -20,6 +21,7 @@ final class ObjectStoreService implements NodeService {
 
   private final NodeContext context;
   private final MetadataClient metadata;
+  private @Nullable Bucket bucket;
   private @Nullable ClusterStore store;
 
   ObjectStoreService(NodeContext context, MetadataClient metadata) {
@@ -35,7 +37,7 @@ final class ObjectStoreService implements NodeService {
       return;
     }
     try {
-      var bucket = context.environment().store().apply(address.open());
+      bucket = context.environment().store().apply(address.open());
       store = ClusterStore.open(bucket, config, ClusterMetadata.of(metadata), context.clock());
     } catch (ConfigException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
@@ -47,6 +49,11 @@ final class ObjectStoreService implements NodeService {
   /** Null without {@code remote.storage.url}. */
   @Nullable ClusterStore store() {
     return store;
+  }
+
+  /** Null without {@code remote.storage.url}. */
+  @Nullable Bucket bucket() {
+    return bucket;
   }
 
   @Override

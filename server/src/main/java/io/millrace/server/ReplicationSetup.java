@@ -10,6 +10,7 @@ import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.BrokerFetchers;
+import io.millrace.server.relay.Relay;
 import io.millrace.server.replicas.ControllerIsrProposer;
 import java.util.concurrent.TimeUnit;
 
@@ -25,7 +26,8 @@ final class ReplicationSetup {
         brokers,
         node.config().replication().fetch().requestTimeout(),
         node.memory().replicaFetches(),
-        inFile == null ? count.defaultValue() : count.parse(inFile));
+        inFile == null ? count.defaultValue() : count.parse(inFile),
+        node.parts().find(Relay.class).orElse(null));
   }
 
   static ReplicaContext context(NodeContext node, MetadataClient metadata, TopicSettings settings) {

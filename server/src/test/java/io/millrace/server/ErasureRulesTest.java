@@ -104,6 +104,8 @@ class ErasureRulesTest {
     assertThat(callers(classes, ObjectStore.class, List.of("delete")))
         .containsExactlyInAnyOrder(
             "ErasureGate",
+            "ObjectStore", // one of its methods calls another
+            "RelaySweeper", // copies of fetch responses, which nothing durable refers to
             "RemoteObjects", // what the committed manifest of a partition no longer lists
             "SchemaBackup", // the rest remove backups that newer ones have replaced
             "Sweep",

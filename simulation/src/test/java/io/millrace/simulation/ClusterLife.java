@@ -76,6 +76,7 @@ final class ClusterLife implements RecordModel.Brokers {
   private MetadataImage image = MetadataImage.EMPTY;
   private MetadataLog.Subscription subscription = () -> {};
   private boolean calm = true;
+  boolean hasRelay;
   private @Nullable Machine withWrongClock;
   private Optional<Balancing> balancing = Optional.empty();
   private Optional<LargeSegments> largeSegments = Optional.empty();
@@ -123,6 +124,13 @@ final class ClusterLife implements RecordModel.Brokers {
     long bytesPerSecond = 200_000L << random.nextInt(4);
     machines.forEach(machine -> machine.node.diskBytesPerSecond = bytesPerSecond);
     SimulatedProbes.attach(cluster);
+  }
+
+  /** Lets most topics use the relay. Needs a store. Call before {@link #live}. */
+  void enableRelay() {
+    SimulatedRelay relays = objects.orElseThrow().newRelay(cluster::reach);
+    machines.forEach(machine -> machine.node.relays = relays);
+    hasRelay = true;
   }
 
   /** Adds a topic whose segment has index pages. Call before {@link #live}. */

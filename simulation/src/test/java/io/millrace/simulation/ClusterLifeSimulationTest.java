@@ -61,6 +61,9 @@ class ClusterLifeSimulationTest {
         DiskChanges.MOVED,
         Writers.REFUSED,
         Operator.READ_FROM_STORE,
+        SimulatedRelay.DOWNLOADED,
+        SimulatedRelay.WRONG_BYTES,
+        SimulatedRelay.SWEPT,
         Bystanders.BESIDE_FULL_DISK,
         Bystanders.BESIDE_STOPPED_PARTITION,
         Application.SURVIVED,
@@ -94,6 +97,9 @@ class ClusterLifeSimulationTest {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
     ClusterLife life = new ClusterLife(cluster, hasApplication(seed), hasStore(seed));
 
+    if (hasStore(seed)) {
+      life.enableRelay();
+    }
     if (hasBalancing(seed)) {
       life.enableBalancing();
     }

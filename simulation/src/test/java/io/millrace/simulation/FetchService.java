@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.concurrent.TaskFailures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.codec.WireReader;
 import io.millrace.protocol.codec.WireWriter;
@@ -63,7 +64,7 @@ final class FetchService {
     }
     Attempt first = attempt(node, request, sentAfter);
     if (first.urgent || first.bytes >= request.minBytes() || request.maxWaitMs() == 0) {
-      answer.complete(encode(first.response));
+      send(node, request, first.response, answer);
       return noted;
     }
     first.response.release();
@@ -87,7 +88,27 @@ final class FetchService {
       answer.completeExceptionally(new IOException("connection reset"));
       return;
     }
-    answer.complete(encode(attempt(node, request, sentAfter).response));
+    send(node, request, attempt(node, request, sentAfter).response, answer);
+  }
+
+  private static void send(
+      SimulatedNode node,
+      FetchRequest request,
+      FetchResponse response,
+      CompletableFuture<byte[]> answer) {
+    byte[] bytes = encode(response);
+    if (node.relay == null || !request.acceptsRelay()) {
+      answer.complete(bytes);
+      return;
+    }
+    // The relay gets a copy, because a simulation can end in the middle of an upload.
+    var copy =
+        FetchResponse.read(
+            new WireReader(Unpooled.wrappedBuffer(bytes)), SimulatedEndpoint.VERSION);
+    node.relay
+        .answer(request, copy, SimulatedEndpoint.VERSION)
+        .thenAccept(relayed -> answer.complete(encode(relayed)))
+        .exceptionally(TaskFailures::reportIfBug);
   }
 
   private static byte[] encode(FetchResponse response) {

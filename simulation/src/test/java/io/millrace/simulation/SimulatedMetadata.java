@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's view of the metadata during one run: follows it with a delay, registers, sends
@@ -57,6 +58,9 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
   private boolean stoppedCleanly;
   private boolean abandoned;
   private boolean fenced = true;
+
+  /** Set it before the registration. */
+  @Nullable String rack;
 
   SimulatedMetadata(
       Life life,
@@ -156,7 +160,7 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
               life.node,
               incarnation,
               directory,
-              null,
+              rack,
               List.of(new Endpoint("P", "h", 1, "PLAINTEXT")),
               stoppedCleanly);
       quorum

@@ -34,7 +34,9 @@ import io.millrace.replication.health.PeerWatch;
 import io.millrace.replication.leader.IsrAnswer;
 import io.millrace.replication.leader.IsrProposal;
 import io.millrace.replication.leader.IsrProposer;
+import io.millrace.server.relay.Relay;
 import io.millrace.server.replicas.LogEndReporter;
+import io.millrace.store.ChunkCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,6 +132,13 @@ final class SimulatedNode {
   private @Nullable Running running;
   private boolean hadSeveralFetchers;
   private @Nullable SimulatedStore store;
+
+  /** Gives the node a relay, and a rack of its own. Set it before the start. */
+  @Nullable SimulatedRelay relays;
+
+  /** The relay of the latest run. */
+  @Nullable Relay relay;
+
   private final List<NodeService> services = new ArrayList<>();
   private final List<Runnable> serviceEnds = new ArrayList<>();
 
@@ -387,9 +396,12 @@ final class SimulatedNode {
               }
             });
     if (store != null) {
+      ChunkCache cache = store.newCache(clock);
       context =
           context.withTier(
-              store.contextOf(life, quorum, loop(life, "tier", flushTime), clock, context.image()));
+              store.contextOf(
+                  life, quorum, cache, loop(life, "tier", flushTime), clock, context.image()));
+      relay = relays == null ? null : relays.start(id, cache, loop(life, "relay", () -> 0), clock);
     }
     EventLoop fetch = loop(life, "fetch", () -> 0);
     Map<Integer, EventLoop> furtherFetchLoops = new HashMap<>();
@@ -426,6 +438,16 @@ final class SimulatedNode {
               }
 
               @Override
+              public boolean hasRelay() {
+                return relay != null;
+              }
+
+              @Override
+              public LeaderEndpoint connectWithRelay(int leaderId, int index) {
+                return Objects.requireNonNull(relay).around(leaderId, connect(leaderId));
+              }
+
+              @Override
               public LeaderEndpoint connect(int leaderId) {
                 return new SimulatedEndpoint(
                     network, id, Objects.requireNonNull(others.get(leaderId)));
@@ -434,6 +456,7 @@ final class SimulatedNode {
     metadata.value =
         new SimulatedMetadata(
             life, quorum, loop(life, "metadata", () -> 0), clock, Uuid.random(random), registry);
+    metadata.value.rack = relay == null ? null : "rack" + id;
     metadata.value.addListener(
         new LogEndReporter(
             context, registry, metadata.value::ask, loop(life, "log-ends", () -> 0)));

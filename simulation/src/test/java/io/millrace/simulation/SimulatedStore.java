@@ -18,6 +18,7 @@ import io.millrace.store.RemoteStorage;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The cluster's object store. Its calls are slow, fail, arrive late and are repeated. */
@@ -65,14 +66,24 @@ final class SimulatedStore {
     loop.schedule(this::changeAvailability, random.nextLong(800_000_000));
   }
 
+  /** The cache of one run of a broker. */
+  ChunkCache newCache(Clock clock) {
+    return new ChunkCache(objects, clock, 64_000, 1_000);
+  }
+
+  SimulatedRelay newRelay(Consumer<String> reach) {
+    return new SimulatedRelay(objects, () -> faulty, random.split(), reach);
+  }
+
   TierContext contextOf(
       Life life,
       SimulatedQuorumSide quorum,
+      ChunkCache cache,
       EventLoop workers,
       Clock clock,
       Supplier<MetadataImage> image) {
     return new TierContext(
-        new RemoteStorage(objects, new ChunkCache(objects, clock, 64_000, 1_000)),
+        new RemoteStorage(objects, cache),
         new TierContext.Settings(100, 1_000, 64_000),
         (id, epoch, wanted) ->
             quorum

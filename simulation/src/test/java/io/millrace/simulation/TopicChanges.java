@@ -120,6 +120,10 @@ final class TopicChanges {
         configs.put("local.retention.bytes", random.nextInt(4) == 0 ? "-2" : "0");
       }
     }
+    if (life.hasRelay && random.nextInt(3) > 0) {
+      cluster.note("the next topic uses the relay");
+      configs.put("remote.relay.enable", "true");
+    }
     var topic =
         new CreateTopics.NewTopic(
             name, 1 + random.nextInt(2), 1 + random.nextInt(3), Map.of(), configs);

@@ -160,6 +160,11 @@ final class S3Bucket implements Bucket {
   }
 
   @Override
+  public void deleteAllVersions(List<String> keys) throws IOException {
+    deletions.deleteAllVersions(keys);
+  }
+
+  @Override
   public synchronized int abortUploads(long beforeMillis) throws IOException {
     List<MultipartUpload> unfinished = unfinishedUploads();
     firstSeen.keySet().retainAll(unfinished.stream().map(MultipartUpload::uploadId).toList());

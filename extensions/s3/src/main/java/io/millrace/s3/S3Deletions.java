@@ -2,6 +2,9 @@ package io.millrace.s3;
 
 import io.millrace.store.StoreException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 
@@ -9,6 +12,9 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 final class S3Deletions {
   private static final String PERMISSION = "s3:DeleteObject";
   private static final int KEYS_PER_REQUEST = 1000;
+
+  /** The version id of an object that was written while versioning was off. */
+  private static final String UNVERSIONED = "null";
 
   private final S3Calls calls;
   private final String bucket;
@@ -24,9 +30,7 @@ final class S3Deletions {
   void delete(List<String> keys) throws StoreException {
     if (takesBatches) {
       try {
-        for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
-          deleteBatch(keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST)));
-        }
+        deleteInBatches(PERMISSION, keys.stream().map(key -> version(root + key, null)).toList());
         return;
       } catch (StoreException e) {
         if (!S3Calls.isUnsupported(e)) {
@@ -40,13 +44,83 @@ final class S3Deletions {
     }
   }
 
-  private void deleteBatch(List<String> keys) throws StoreException {
-    List<ObjectIdentifier> objects =
-        keys.stream().map(key -> ObjectIdentifier.builder().key(root + key).build()).toList();
+  /** Needs further permissions only if the bucket keeps versions, or once did. */
+  void deleteAllVersions(List<String> keys) throws StoreException {
+    String version = versionOfFirstObject(keys);
+    if (version == null) {
+      delete(keys);
+      return;
+    }
+    try {
+      deleteInBatches("s3:DeleteObjectVersion", versionsOf(keys));
+    } catch (StoreException e) {
+      boolean isRefused = e.kind() == StoreException.Kind.DENIED || S3Calls.isUnsupported(e);
+      if (!isRefused || !version.equals(UNVERSIONED)) {
+        throw e; // a plain deletion would only hide the bytes from the next attempt
+      }
+      delete(keys);
+    }
+  }
+
+  /** Null if the store names no version, or if all the objects are gone. */
+  private @Nullable String versionOfFirstObject(List<String> keys) throws StoreException {
+    for (String key : keys) {
+      try {
+        return calls
+            .call(
+                "s3:GetObject",
+                key,
+                s3 -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
+            .versionId();
+      } catch (StoreException e) {
+        if (!StoreException.isMissing(e)) {
+          throw e;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** A write that the SDK has repeated leaves several versions, so they must be listed. */
+  private List<ObjectIdentifier> versionsOf(List<String> keys) throws StoreException {
+    Set<String> wanted = keys.stream().map(key -> root + key).collect(Collectors.toSet());
+    String first = keys.get(0);
+    String last = root + keys.get(keys.size() - 1);
+    String directory = first.substring(0, first.indexOf('/') + 1);
+    String beforeFirst = root + first.substring(0, first.length() - 1);
+    return calls.call(
+        "s3:ListBucketVersions",
+        directory,
+        s3 ->
+            s3
+                .listObjectVersionsPaginator(
+                    list -> list.bucket(bucket).prefix(root + directory).keyMarker(beforeFirst))
+                .versions()
+                .stream()
+                .takeWhile(found -> found.key().compareTo(last) <= 0)
+                .filter(found -> wanted.contains(found.key()))
+                .map(found -> version(found.key(), found.versionId()))
+                .toList());
+  }
+
+  private static ObjectIdentifier version(String fullKey, @Nullable String versionId) {
+    return ObjectIdentifier.builder().key(fullKey).versionId(versionId).build();
+  }
+
+  private void deleteInBatches(String permission, List<ObjectIdentifier> objects)
+      throws StoreException {
+    for (int from = 0; from < objects.size(); from += KEYS_PER_REQUEST) {
+      deleteBatch(
+          permission, objects.subList(from, Math.min(objects.size(), from + KEYS_PER_REQUEST)));
+    }
+  }
+
+  private void deleteBatch(String permission, List<ObjectIdentifier> objects)
+      throws StoreException {
     var answer =
         calls.call(
-            PERMISSION,
-            keys.get(0),
+            permission,
+            objects.get(0).key().substring(root.length()),
             s3 ->
                 s3.deleteObjects(
                     request ->
@@ -55,9 +129,9 @@ final class S3Deletions {
                             .delete(delete -> delete.objects(objects).quiet(true))));
     // The request succeeds even if single deletions fail.
     for (S3Error error : answer.errors()) {
-      if (!"NoSuchKey".equals(error.code())) {
+      if (!"NoSuchKey".equals(error.code()) && !"NoSuchVersion".equals(error.code())) {
         throw calls.refusal(
-            PERMISSION,
+            permission,
             error.key().substring(root.length()),
             String.valueOf(error.code()),
             error.message(),

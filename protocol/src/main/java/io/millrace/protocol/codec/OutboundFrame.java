@@ -1,5 +1,6 @@
 package io.millrace.protocol.codec;
 
+import io.millrace.api.Internal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.FileRegion;
@@ -36,22 +37,29 @@ public record OutboundFrame(List<ReferenceCounted> pieces, long sizeInBytes) {
     }
     ByteBuf whole = allocator.ioBuffer((int) sizeInBytes);
     try {
-      for (ReferenceCounted piece : pieces) {
-        if (piece instanceof ByteBuf bytes) {
-          whole.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
-        } else {
-          copyRegion((FileRegion) piece, whole);
-        }
-      }
+      copyTo(whole);
       return whole;
-    } catch (IOException e) {
-      whole.release();
-      throw new UncheckedIOException(e);
     } catch (RuntimeException e) {
       whole.release();
       throw e;
     } finally {
       release();
+    }
+  }
+
+  /** Appends all pieces to a buffer, which may wait for the disk. Works only once. */
+  @Internal
+  public void copyTo(ByteBuf target) {
+    try {
+      for (ReferenceCounted piece : pieces) {
+        if (piece instanceof ByteBuf bytes) {
+          target.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
+        } else {
+          copyRegion((FileRegion) piece, target);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -24,7 +24,13 @@ public interface FetchTarget {
     MOVE,
 
     /** As {@link #MOVE}, but the partition lacks a copy, or producers outran the usual pace. */
-    URGENT_MOVE
+    URGENT_MOVE,
+    /**
+     * As {@link #FOLLOW}, through the object store. The pool of fetchers chooses this purpose from
+     * the metadata; no target reports it.
+     */
+    @Internal
+    RELAY
   }
 
   TopicPartitionId id();

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.memory.MemoryShare;
@@ -30,7 +31,7 @@ public record RemoteStorageConfig(
           "remote.storage.url",
           "",
           "s3://BUCKET/PREFIX or file:///DIRECTORY",
-          "Object store for topics with remote.storage.enable=true. It must be the same on all nodes.",
+          "Object store for topics with remote.storage.enable=true or remote.relay.enable=true. It must be the same on all nodes.",
           RemoteStorageConfig::storeUrl);
   private static final ConfigKey<String> ENDPOINT =
       ConfigKey.parsed(
@@ -104,6 +105,14 @@ public record RemoteStorageConfig(
               "Maximum number of concurrent uploads of segments.")
           .usable(1, 64);
 
+  private static final ConfigKey<Integer> RELAY_MIN_BYTES =
+      ConfigKey.integer(
+          "remote.relay.min.bytes",
+          290_000,
+          1,
+          4 << 20,
+          "Smallest fetch response that goes through the relay. At the default, the requests to S3 cost as much as the traffic between zones.");
+
   static List<ConfigKey<?>> keys() {
     return List.of(
         URL,
@@ -116,7 +125,8 @@ public record RemoteStorageConfig(
         BACKUP_INTERVAL,
         TASK_INTERVAL,
         READ_THREADS,
-        UPLOAD_THREADS);
+        UPLOAD_THREADS,
+        RELAY_MIN_BYTES);
   }
 
   public static RemoteStorageConfig of(NodeConfig config) {
@@ -142,6 +152,11 @@ public record RemoteStorageConfig(
         values.get(TASK_INTERVAL),
         values.get(MAX_LAG),
         Math.min(values.get(BACKUP_INTERVAL), Math.max(1_000, values.get(MAX_LAG))));
+  }
+
+  @Internal
+  public static int relayMinBytes(NodeConfig config) {
+    return new ConfigValues(config.settings()).get(RELAY_MIN_BYTES);
   }
 
   public boolean isEnabled() {

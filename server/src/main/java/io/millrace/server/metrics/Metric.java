@@ -114,6 +114,12 @@ public enum Metric {
   REMOTE_DOWNLOADED_BYTES(Type.COUNTER, "Bytes read from the object store."),
   REMOTE_CACHE_BYTES(Type.GAUGE, "Heap for records read from the object store."),
 
+  RELAY_BYTES(
+      Type.COUNTER,
+      "Bytes of records for followers that accept the relay: relayed, or sent directly because the response was small or large, or the store failed.",
+      "outcome"),
+  RELAY_CALLS(Type.COUNTER, "Calls of the relay to the object store.", "operation"),
+
   // ---- groups and transactions
   GROUP_LAG_RECORDS(
       Type.GAUGE, "Offsets between a group's commits and the ends of a topic.", "group", "topic"),

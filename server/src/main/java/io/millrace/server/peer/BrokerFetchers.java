@@ -6,9 +6,12 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.replication.EpochLookup;
 import io.millrace.replication.FetcherSource;
 import io.millrace.replication.follower.LeaderEndpoint;
+import io.millrace.server.relay.Relay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Puts each fetcher and its connections on one network thread. Called on the registry's loop. */
 public final class BrokerFetchers implements FetcherSource {
@@ -17,18 +20,25 @@ public final class BrokerFetchers implements FetcherSource {
   private final Duration timeout;
   private final ReplicaFetchMemory memory;
   private final int fetchersAtStart;
+  private final @Nullable Relay relay;
   private final BrokerCalls<EpochConfirmations.Question, EpochLookup> confirmations;
 
   public BrokerFetchers(BrokerDialer brokers, Duration timeout) {
-    this(brokers, timeout, Long.MAX_VALUE, 1);
+    this(brokers, timeout, Long.MAX_VALUE, 1, null);
   }
 
   /**
    * @param memoryBytes for the responses of all leaders together
+   * @param relay null without an object store
    */
   @Internal
   public BrokerFetchers(
-      BrokerDialer brokers, Duration timeout, long memoryBytes, int fetchersAtStart) {
+      BrokerDialer brokers,
+      Duration timeout,
+      long memoryBytes,
+      int fetchersAtStart,
+      @Nullable Relay relay) {
+    this.relay = relay;
     this.dialersByThread = brokers.eachPinned();
     this.threads = new FetcherThreads(dialersByThread.size());
     this.timeout = timeout;
@@ -63,6 +73,18 @@ public final class BrokerFetchers implements FetcherSource {
   @Override
   public LeaderEndpoint connect(int leaderId, int index) {
     return new BrokerEndpoint(leaderId, dialerFor(leaderId, index), timeout, memory);
+  }
+
+  @Internal
+  @Override
+  public boolean hasRelay() {
+    return relay != null;
+  }
+
+  @Internal
+  @Override
+  public LeaderEndpoint connectWithRelay(int leaderId, int index) {
+    return Objects.requireNonNull(relay).around(leaderId, connect(leaderId, index));
   }
 
   @Internal

@@ -1,0 +1,138 @@
+package io.millrace.server.relay;
+
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.codec.OutboundFrame;
+import io.millrace.protocol.codec.WireReader;
+import io.millrace.protocol.codec.WireWriter;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.FetchResponse.RelayedResponse;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Stores fetch responses as objects, and reads them back. An object is the encrypted frame of one
+ * response, under the key {@code relay/LEADER/ID}. Any thread.
+ */
+final class RelayObjects {
+  static final String PREFIX = ObjectStore.RELAY_DIRECTORY + "/";
+
+  /**
+   * S3 takes this much in one request. An upload in parts is slow, and a crash leaves the parts.
+   */
+  static final int MAX_BYTES = 8 << 20;
+
+  private final RelayContext context;
+
+  RelayObjects(RelayContext context) {
+    this.context = context;
+  }
+
+  static String prefixOf(int leaderId) {
+    return PREFIX + leaderId + "/";
+  }
+
+  /** The caller keeps the response, and may release it at any time. */
+  CompletableFuture<RelayedResponse> upload(FetchResponse response, short version) {
+    WireWriter out = new WireWriter(ByteBufAllocator.DEFAULT);
+    response.write(out, version);
+    OutboundFrame frame = out.finish();
+    int size = Math.toIntExact(frame.sizeInBytes() + Encryption.TAG_BYTES);
+    if (!context.memory().tryBorrow(size)) {
+      frame.release();
+      return lackOfMemory(size);
+    }
+    Uuid id = new Uuid(context.random().nextLong(), context.random().nextLong());
+    byte[] secret = new byte[Encryption.SECRET_BYTES];
+    context.random().nextBytes(secret);
+    return encrypt(frame, size, secret)
+        .thenCompose(
+            bytes ->
+                context.objects().put(prefixOf(context.nodeId()) + id, ObjectContent.of(bytes)))
+        .whenComplete((stored, failure) -> context.memory().giveBack(size))
+        .thenApply(stored -> new RelayedResponse(id, size, ByteBuffer.wrap(secret), version));
+  }
+
+  private CompletableFuture<byte[]> encrypt(OutboundFrame frame, int size, byte[] secret) {
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            try {
+              byte[] bytes = new byte[size];
+              frame.copyTo(Unpooled.wrappedBuffer(bytes).clear());
+              Encryption.encrypt(bytes, secret);
+              return bytes;
+            } finally {
+              frame.release();
+            }
+          },
+          context.workers());
+    } catch (RejectedExecutionException full) {
+      frame.release();
+      return CompletableFuture.failedFuture(full);
+    }
+  }
+
+  /** The memory stays borrowed until the receiver has released the response. */
+  CompletableFuture<FetchResponse> download(int leaderId, RelayedResponse relayed) {
+    int size = relayed.size();
+    if (size < Integer.BYTES + Encryption.TAG_BYTES
+        || relayed.secret().remaining() != Encryption.SECRET_BYTES) {
+      return CompletableFuture.failedFuture(
+          new StoreException(
+              StoreException.Kind.DAMAGED,
+              "the leader has described an impossible object of " + size + " bytes"));
+    }
+    if (!context.memory().tryBorrow(size)) {
+      return lackOfMemory(size);
+    }
+    byte[] secret = new byte[Encryption.SECRET_BYTES];
+    relayed.secret().duplicate().get(secret);
+    Runnable giveBack = () -> context.memory().giveBack(size);
+    return context
+        .objects()
+        .get(prefixOf(leaderId) + relayed.objectId(), 0, size)
+        .thenApply(object -> decrypt(object, secret))
+        .whenComplete(
+            (frame, failure) -> {
+              if (failure != null) {
+                giveBack.run();
+              }
+            })
+        .thenApply(
+            frame -> decode(MemoryRecords.wrap(frame, giveBack).buffer(), relayed.fetchVersion()));
+  }
+
+  private static ByteBuffer decrypt(ByteBuffer object, byte[] secret) {
+    try {
+      return Encryption.decrypt(object, secret);
+    } catch (StoreException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  private static FetchResponse decode(ByteBuf frame, short version) {
+    try {
+      return FetchResponse.read(new WireReader(frame.skipBytes(Integer.BYTES)), version);
+    } finally {
+      frame.release(); // the records have references of their own
+    }
+  }
+
+  private static <T> CompletableFuture<T> lackOfMemory(int size) {
+    return CompletableFuture.failedFuture(
+        new StoreException(
+            StoreException.Kind.BUSY,
+            "no memory is free for an object of "
+                + size
+                + " bytes; the relay can use half of remote.storage.cache.bytes"));
+  }
+}

@@ -1,0 +1,105 @@
+package io.millrace.server.relay;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.Records;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The leader's side: replaces a large response by the description of an object. Any thread. */
+final class RelayUploader {
+  /** How a response has reached a follower that accepts the relay. */
+  enum Outcome {
+    /** Through the store. */
+    RELAYED,
+    /** Directly, because the requests to the store would cost more than the traffic. */
+    SMALL,
+    /** Directly, because the follower may be falling behind. */
+    LARGE,
+    /** Directly, because this upload or a recent one has failed. */
+    FAILED
+  }
+
+  /** Leaves room for the fields around the records. */
+  private static final int MAX_RECORD_BYTES = RelayObjects.MAX_BYTES - (1 << 20);
+
+  private final RelayContext context;
+  private final RelayObjects objects;
+  private final GuardedCalls uploads;
+  private final Runnable afterUpload;
+  private final Map<Outcome, LongAdder> bytes = new EnumMap<>(Outcome.class);
+
+  /**
+   * @param afterUpload runs when an object may have appeared in the store
+   */
+  RelayUploader(RelayContext context, RelayObjects objects, Runnable afterUpload) {
+    this.context = context;
+    this.objects = objects;
+    this.uploads = new GuardedCalls(context, "upload fetch responses");
+    this.afterUpload = afterUpload;
+    for (Outcome outcome : Outcome.values()) {
+      bytes.put(outcome, new LongAdder());
+    }
+  }
+
+  /** Takes the response, and returns either the same response or its replacement. Never fails. */
+  CompletableFuture<FetchResponse> relay(FetchResponse response, int maxBytes, short version) {
+    long size = recordBytes(response);
+    if (size < context.minBytes()) {
+      return CompletableFuture.completedFuture(counted(Outcome.SMALL, size, response));
+    }
+    // A round through the store is slow. If full responses took that way, fast producers could
+    // push the follower out of the in-sync replicas.
+    if (size > Math.min(maxBytes / 2, MAX_RECORD_BYTES)) {
+      return CompletableFuture.completedFuture(counted(Outcome.LARGE, size, response));
+    }
+    if (uploads.isPaused()) {
+      return CompletableFuture.completedFuture(counted(Outcome.FAILED, size, response));
+    }
+    return uploads
+        .call(
+            () ->
+                objects
+                    .upload(response, version)
+                    .whenComplete((done, failure) -> afterUpload.run()),
+            late -> {})
+        .thenApply(
+            uploaded -> {
+              if (uploaded.isEmpty()) {
+                return counted(Outcome.FAILED, size, response);
+              }
+              response.release();
+              return counted(
+                  Outcome.RELAYED, size, FetchResponse.builder().relayed(uploaded.get()).build());
+            });
+  }
+
+  private FetchResponse counted(Outcome outcome, long size, FetchResponse response) {
+    requireNonNull(bytes.get(outcome)).add(size);
+    return response;
+  }
+
+  private static long recordBytes(FetchResponse response) {
+    long sum = 0;
+    for (var topic : response.responses()) {
+      for (var partition : topic.partitions()) {
+        Records records = partition.records();
+        sum += records == null ? 0 : records.sizeInBytes();
+      }
+    }
+    return sum;
+  }
+
+  /** The bytes of all records so far. */
+  long bytes(Outcome outcome) {
+    return requireNonNull(bytes.get(outcome)).sum();
+  }
+
+  Optional<String> lastingFailure() {
+    return uploads.lastingFailure();
+  }
+}
