@@ -6,6 +6,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.message.DescribeRackTrafficResponse;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
@@ -311,6 +312,15 @@ public interface Admin extends AutoCloseable {
   default Map<Integer, CompletableFuture<List<MemoryUse>>> describeMemory(
       Collection<Integer> brokers) {
     throw new UnsupportedOperationException("describeMemory");
+  }
+
+  /**
+   * Asks each of these brokers for its traffic by rack. Only Millrace brokers after 1.3.0 answer.
+   */
+  @Internal
+  default Map<Integer, CompletableFuture<DescribeRackTrafficResponse>> describeRackTraffic(
+      Collection<Integer> brokers) {
+    throw new UnsupportedOperationException("describeRackTraffic");
   }
 
   /**

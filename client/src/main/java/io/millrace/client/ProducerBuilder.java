@@ -129,7 +129,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
     return this;
   }
 
-  /** The rack of this client, for {@link #rackAware}. */
+  /** The rack of this client, for {@link #rackAware} and for the brokers' traffic metrics. */
   public ProducerBuilder<K, V> clientRack(String rack) {
     clientRack = rack;
     return this;

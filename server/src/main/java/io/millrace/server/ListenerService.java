@@ -10,6 +10,7 @@ import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.measure.MeteredRequests;
+import io.millrace.server.measure.RackMeter;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
@@ -114,7 +115,8 @@ final class ListenerService implements NodeService {
     for (NodeExtension extension : context.environment().extensions()) {
       outermost = extension.intercept(outermost);
     }
-    processor.set(new MeteredRequests(outermost, context.metrics(), image));
+    RackMeter racks = context.parts().find(RackMeter.class).orElse(null);
+    processor.set(new MeteredRequests(outermost, context.metrics(), image, racks));
   }
 
   /** Closes the network before the logs, which responses in flight still use. */

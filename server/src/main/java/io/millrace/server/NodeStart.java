@@ -71,6 +71,7 @@ final class NodeStart {
       services.start(
           new BackupService(
               context, objects.store(), broker.runtime(), listeners.server().budgets()));
+      services.start(new TrafficService(context, broker.runtime(), metadata::image));
       services.start(new HealthService(context, quorum.metadata(), broker.runtime()));
       services.start(new RegistrationService(context, listeners, logs, quorum, broker, clusterId));
       services.start(new MarkService(context, logs, broker.runtime().logs(), metadata));

@@ -1,5 +1,6 @@
 package io.millrace.client.admin;
 
+import io.millrace.api.Internal;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerClock;
 import io.millrace.client.BrokerInfo;
@@ -80,6 +81,8 @@ import io.millrace.protocol.message.DescribeHealthRequest;
 import io.millrace.protocol.message.DescribeHealthResponse;
 import io.millrace.protocol.message.DescribeQuorumRequest;
 import io.millrace.protocol.message.DescribeQuorumResponse;
+import io.millrace.protocol.message.DescribeRackTrafficRequest;
+import io.millrace.protocol.message.DescribeRackTrafficResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.UnregisterBrokerRequest;
 import io.millrace.protocol.message.UnregisterBrokerResponse;
@@ -414,6 +417,19 @@ public final class ClusterAdmin implements Admin {
   public Map<Integer, CompletableFuture<List<MemoryUse>>> describeMemory(
       Collection<Integer> brokers) {
     return counted(MemoryLookup.describe(new PrivateCalls(cluster, timeoutNanos), brokers));
+  }
+
+  @Override
+  @Internal
+  public Map<Integer, CompletableFuture<DescribeRackTrafficResponse>> describeRackTraffic(
+      Collection<Integer> brokers) {
+    var calls = new PrivateCalls(cluster, timeoutNanos);
+    var request = DescribeRackTrafficRequest.builder().build();
+    Map<Integer, CompletableFuture<DescribeRackTrafficResponse>> answers = new HashMap<>();
+    for (int broker : brokers) {
+      answers.put(broker, calls.sendTo(broker, request, DescribeRackTrafficResponse.class));
+    }
+    return counted(answers);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.client.producer;
 
+import io.millrace.client.ProducerConfig;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.protocol.ErrorCode;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Converts batches to and from produce messages. Pure. */
 final class ProduceMessages {
@@ -35,17 +35,9 @@ final class ProduceMessages {
       long baseOffset,
       long logAppendTime) {}
 
-  /**
-   * Builds a produce request. Older versions use topic names, newer ones topic ids.
-   *
-   * @param transactionalId null without transactions
-   */
+  /** Builds a produce request. Older versions use topic names, newer ones topic ids. */
   static ProduceRequest request(
-      Collection<ProducerBatch> batches,
-      ClusterView view,
-      @Nullable String transactionalId,
-      short acks,
-      int timeoutMs) {
+      Collection<ProducerBatch> batches, ClusterView view, ProducerConfig config, int timeoutMs) {
     Map<String, List<PartitionProduceData>> byTopic = new LinkedHashMap<>();
     for (ProducerBatch batch : batches) {
       byTopic
@@ -66,8 +58,10 @@ final class ProduceMessages {
                     .partitionData(partitions)
                     .build()));
     return ProduceRequest.builder()
-        .transactionalId(transactionalId)
-        .acks(acks)
+        .transactionalId(config.transactionalId())
+        .acks(config.acks().code())
+        .clientRack(config.clientRack())
+        .rackAware(config.rackAware())
         .timeoutMs(timeoutMs)
         .topicData(topics)
         .build();

@@ -306,12 +306,7 @@ final class RecordSender {
     requestsInFlight.merge(leader, 1, Integer::sum);
     long timeout = config.client().requestTimeout().toNanos();
     ProduceRequest request =
-        ProduceMessages.request(
-            batches.values(),
-            view,
-            config.transactionalId(),
-            config.acks().code(),
-            (int) (timeout / 1_000_000));
+        ProduceMessages.request(batches.values(), view, config, (int) (timeout / 1_000_000));
     short maxVersion = transactions == null ? Short.MAX_VALUE : transactions.maxProduceVersion();
     Map<Uuid, String> names = view.namesById();
     cluster

@@ -1,14 +1,18 @@
 package io.millrace.server.measure;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.ShareFetchResponse;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.acl.Permissions;
@@ -25,20 +29,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts errors and the traffic of topics. It runs around the guards, so that refusals count too.
- * Any thread.
+ * Counts errors and the traffic of topics and racks. It runs around the guards, so that refusals
+ * count too. Any thread.
  */
 public final class MeteredRequests implements RequestProcessor {
   private final RequestProcessor next;
   private final ServerMetrics metrics;
   private final TopicTraffic topics;
+  private final @Nullable RackMeter racks;
 
   /** The batches of one partition, measured before the handler releases them. */
-  private record Sent(int bytes, int records) {}
+  private record Sent(int bytes, int records, boolean isCompressed) {}
 
   public MeteredRequests(
       RequestProcessor next, ServerMetrics metrics, Supplier<MetadataImage> image) {
+    this(next, metrics, image, null);
+  }
+
+  /**
+   * @param racks null on a broker without a rack
+   */
+  @Internal
+  public MeteredRequests(
+      RequestProcessor next,
+      ServerMetrics metrics,
+      Supplier<MetadataImage> image,
+      @Nullable RackMeter racks) {
     this.next = next;
+    this.racks = racks;
     this.metrics = metrics;
     this.topics = new TopicTraffic(image, metrics);
     metrics.add(topics);
@@ -65,7 +83,7 @@ public final class MeteredRequests implements RequestProcessor {
     boolean byConsumer =
         !ApiMetrics.isByFollower(request) && !ConsoleRequests.isFromConsole(context);
     return next.process(context, request)
-        .thenApply(reply -> count(context, reply, answered(reply.message(), byConsumer)));
+        .thenApply(reply -> count(context, reply, answered(request, reply.message(), byConsumer)));
   }
 
   private Reply count(RequestContext context, Reply reply, short error) {
@@ -81,22 +99,24 @@ public final class MeteredRequests implements RequestProcessor {
       for (var partition : topic.partitionData()) {
         MemoryRecords records =
             partition.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
-        sent.add(new Sent(records.sizeInBytes(), recordsIn(records)));
+        sent.add(measure(records));
       }
     }
     return sent;
   }
 
-  private static int recordsIn(MemoryRecords records) {
+  private static Sent measure(MemoryRecords records) {
     int count = 0;
+    boolean isCompressed = false;
     try {
       for (RecordBatch batch : records.batches()) {
         count += batch.recordCount();
+        isCompressed |= batch.compression() != Compression.NONE;
       }
     } catch (RuntimeException notValidatedYet) {
-      return 0; // the handler refuses them
+      count = 0; // the handler refuses them
     }
-    return count;
+    return new Sent(records.sizeInBytes(), count, isCompressed);
   }
 
   /** Returns the first error. */
@@ -112,6 +132,9 @@ public final class MeteredRequests implements RequestProcessor {
       for (int p = 0; p < topic.partitionData().size(); p++, slot++) {
         short error = p < answers.size() ? answers.get(p).errorCode() : 0;
         first = first == 0 ? error : first;
+        if (racks != null) {
+          racks.produced(request, topic, sent.get(slot).bytes, sent.get(slot).isCompressed);
+        }
         if (p < answers.size() || request.acks() == 0) {
           topics.produced(
               topic.name(), topic.topicId(), sent.get(slot).bytes, sent.get(slot).records, error);
@@ -134,7 +157,8 @@ public final class MeteredRequests implements RequestProcessor {
   }
 
   /** Returns the first error. */
-  private short answered(@Nullable ResponseMessage message, boolean byConsumer) {
+  private short answered(
+      RequestMessage request, @Nullable ResponseMessage message, boolean byConsumer) {
     if (message instanceof FetchResponse fetch) {
       short first = fetch.errorCode();
       for (var topic : fetch.responses()) {
@@ -142,14 +166,22 @@ public final class MeteredRequests implements RequestProcessor {
           first = first == 0 ? partition.errorCode() : first;
         }
         topics.fetched(topic, byConsumer);
+        if (racks != null
+            && request instanceof FetchRequest asked
+            && (byConsumer || ApiMetrics.isByFollower(asked))) {
+          racks.fetched(asked, topic);
+        }
       }
       return first;
     }
     if (message instanceof ShareFetchResponse fetch) {
       for (var topic : fetch.responses()) {
-        topic
-            .partitions()
-            .forEach(partition -> topics.received(topic.topicId(), partition.records()));
+        for (var partition : topic.partitions()) {
+          topics.received(topic.topicId(), partition.records());
+          if (racks != null && request instanceof ShareFetchRequest asked) {
+            racks.received(asked, partition.records());
+          }
+        }
       }
     }
     return ResponseErrors.first(message);

@@ -2,7 +2,6 @@ package io.millrace.server.measure;
 
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
-import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchResponse;
@@ -111,9 +110,12 @@ final class TopicTraffic implements ServerMetrics.Source {
   }
 
   /** A message has either the name or the id, depending on its version. */
+  static @Nullable TopicImage find(MetadataImage image, String name, Uuid id) {
+    return id.equals(Uuid.ZERO) ? image.topics().topic(name) : image.topics().topic(id);
+  }
+
   private @Nullable Traffic of(String name, Uuid id) {
-    TopicsImage topics = image.get().topics();
-    TopicImage topic = id.equals(Uuid.ZERO) ? topics.topic(name) : topics.topic(id);
+    TopicImage topic = find(image.get(), name, id);
     Traffic known = topic == null ? null : byTopic.get(topic.id());
     if (topic == null || known != null) {
       return known;

@@ -33,6 +33,11 @@ public enum Metric {
   TOPIC_PRODUCED_BYTES(Type.COUNTER, "Bytes of accepted batches.", "topic"),
   TOPIC_PRODUCED_RECORDS(Type.COUNTER, "Records in accepted batches.", "topic"),
   TOPIC_CONSUMED_BYTES(Type.COUNTER, "Bytes of batches sent to consumers.", "topic"),
+  RACK_TRAFFIC_BYTES(
+      Type.COUNTER,
+      "Bytes of batches for producers, consumers, queues and replication, by the peer's rack: same, other or unknown. Kafka's producers and share consumers are always unknown. Needs broker.rack.",
+      "flow",
+      "peer_rack"),
 
   // ---- the cluster, as each node sees it
   CLUSTER_BROKERS(Type.GAUGE, "Registered brokers."),

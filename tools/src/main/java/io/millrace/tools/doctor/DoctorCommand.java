@@ -78,6 +78,7 @@ public final class DoctorCommand implements Callable<Integer> {
     if (!working.isEmpty()) {
       try (Admin admin = builder.bootstrapServers(working.toArray(String[]::new)).build()) {
         report.addAll(health(admin));
+        RackCheck.run(admin).ifPresent(report::add);
         snapshot = bundle == null ? null : ClusterSnapshot.read(admin);
       }
     }

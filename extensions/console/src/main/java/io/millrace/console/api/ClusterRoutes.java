@@ -11,6 +11,7 @@ import io.millrace.client.TopicDescription;
 import io.millrace.client.report.ClusterHealth;
 import io.millrace.client.report.DiskMove;
 import io.millrace.client.report.DiskReport;
+import io.millrace.client.report.RackReport;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
@@ -65,6 +66,7 @@ final class ClusterRoutes {
   static void addTo(Router router) {
     router.get("/api/v1/health", request -> HealthView.of(request.caller().health()));
     router.get("/api/v1/cluster", ClusterRoutes::describe);
+    router.get("/api/v1/rack-traffic", ClusterRoutes::rackTraffic);
     router.put(
         "/api/v1/nodes/{node}/drain",
         request -> configure(request, ConfigChange.set(MetadataImage.DRAIN, "true")));
@@ -101,6 +103,12 @@ final class ClusterRoutes {
             .toList(),
         DiskMove.of(health.disks()),
         quorum.map(ClusterRoutes::quorum).orElse(null));
+  }
+
+  private static RackReport rackTraffic(Request request) {
+    request.caller().require(AclOperation.DESCRIBE, Resource.CLUSTER);
+    Admin admin = request.caller().admin();
+    return RackReport.read(admin, admin.describeCluster().join().brokers()).join();
   }
 
   /** Without a quorum, nobody fences the dead, so a broker must also have answered. */

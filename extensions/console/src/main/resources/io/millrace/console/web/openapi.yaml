@@ -99,6 +99,14 @@ paths:
       responses:
         "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/History" } } } }
         default: { $ref: "#/components/responses/Failure" }
+  /rack-traffic:
+    get:
+      operationId: getRackTraffic
+      tags: [Cluster]
+      summary: "Traffic between racks in the last minute, and the settings that would reduce it"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/RackTraffic" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /decisions:
     get:
       operationId: listDecisions
@@ -1405,6 +1413,30 @@ components:
         produceP99: { type: array, items: { type: [number, "null"] }, description: Seconds }
         lag: { type: array, items: { type: [number, "null"] } }
         queueDepth: { type: array, items: { type: [number, "null"] } }
+    RackTraffic:
+      type: object
+      description: All lists are empty in a cluster without racks
+      required: [flows, savings, unknownBrokers]
+      properties:
+        flows: { type: array, items: { $ref: "#/components/schemas/RackFlow" } }
+        savings: { type: array, items: { $ref: "#/components/schemas/RackSaving" }, description: The best first }
+        unknownBrokers: { type: array, items: { type: integer }, description: Left out of the flows }
+    RackFlow:
+      type: object
+      description: Bytes a second, by the rack of the client or follower
+      required: [name, sameRack, otherRack, unknownRack]
+      properties:
+        name: { type: string, enum: [producers, consumers, queues, replication] }
+        sameRack: { type: string, format: int64 }
+        otherRack: { type: string, format: int64 }
+        unknownRack: { type: string, format: int64 }
+    RackSaving:
+      type: object
+      required: [setting, bytesPerSecond, advice]
+      properties:
+        setting: { type: string }
+        bytesPerSecond: { type: string, format: int64 }
+        advice: { type: string }
     Decisions:
       type: object
       required: [decisions]

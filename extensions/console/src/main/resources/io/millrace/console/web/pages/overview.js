@@ -8,6 +8,7 @@ import { ago, card, empty, heading, loaded, stats } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { nodesCard } from "./nodes.js";
+import { racksCard } from "./racks.js";
 
 const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
@@ -20,6 +21,8 @@ export function overviewPage(view) {
   const history = view.poll((signal) => get("/history", signal));
   /** @type {Resource<Api["Balance"]>} */
   const balance = view.poll((signal) => get("/balance", signal));
+  /** @type {Resource<Api["RackTraffic"]>} */
+  const racks = view.poll((signal) => get("/rack-traffic", signal));
   /** @type {Resource<Api["Decisions"]>} */
   const decisions = view.poll((signal) => get("/decisions", signal, { limit: 15 }));
 
@@ -38,6 +41,7 @@ export function overviewPage(view) {
       totals(data),
       loaded(part(history), charts),
       nodesCard(view, data, history, balance),
+      data.nodes.some((node) => node.rack) ? loaded(part(racks), racksCard) : null,
       card("What the cluster decided", loaded(part(decisions), decisionTable)),
     ]),
   ];
