@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.s3.FaultyProxy.Fault;
 import io.millrace.store.Bucket;
+import io.millrace.store.BucketAddress;
 import io.millrace.store.BucketContract;
 import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectContent;
 import io.millrace.store.StoreException;
 import io.millrace.store.StoreException.Kind;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 @EnabledIfEnvironmentVariable(named = "MILLRACE_WEED", matches = ".+")
 @Timeout(240)
@@ -79,6 +85,48 @@ class S3BucketTest extends BucketContract {
     assertThat(bucket.get("small", 1, 999)).isEqualTo(ByteBuffer.wrap(randomBytes(1000), 1, 999));
     bucket.delete(List.of("large"));
     assertThat(bucket.listAll("")).extracting(ListedObject::key).containsExactly("small");
+  }
+
+  @Test
+  void versionedBucket_keepsNothingOfTheObjectsWhoseVersionsAreDeleted() throws IOException {
+    var address =
+        new BucketAddress(
+            URI.create("s3://versioned/a"), "http://127.0.0.1:" + proxy.port(), "us-east-1");
+    try (var calls = new S3Calls(address, Duration.ofMinutes(1));
+        Bucket versioned = address.open()) {
+      S3Client s3 = calls.client();
+      s3.createBucket(create -> create.bucket("versioned"));
+      s3.putBucketVersioning(
+          put ->
+              put.bucket("versioned").versioningConfiguration(config -> config.status("Enabled")));
+      for (String key :
+          List.of("relay/1/a", "relay/1/b", "relay/1/c", "relay/1/c", "relay/2/a", "topics/a")) {
+        versioned.put(key, ObjectContent.of(new byte[10]));
+      }
+      List<String> old = List.of("relay/1/0", "relay/1/a", "relay/1/c", "relay/2/a");
+
+      proxy.faults(request -> request.contains("versions") ? Fault.DENY : Fault.NONE);
+      assertThatThrownBy(() -> versioned.deleteAllVersions(old))
+          .hasMessageContaining("s3:ListBucketVersions");
+      proxy.faults(request -> Fault.NONE);
+      versioned.deleteAllVersions(old);
+
+      var left = s3.listObjectVersions(list -> list.bucket("versioned"));
+      assertThat(left.versions())
+          .extracting(ObjectVersion::key)
+          .containsExactly("a/relay/1/b", "a/topics/a");
+      assertThat(left.deleteMarkers()).isEmpty();
+    }
+  }
+
+  @Test
+  void bucketWithoutVersions_needsNoPermissionForThem() throws IOException {
+    put("relay/1/a", 10);
+    proxy.faults(request -> request.contains("versions") ? Fault.DENY : Fault.NONE);
+
+    bucket.deleteAllVersions(List.of("relay/1/a"));
+
+    assertThat(bucket.listAll("")).isEmpty();
   }
 
   @Test
