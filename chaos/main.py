@@ -16,9 +16,13 @@ from random import Random
 from confluent_kafka import KafkaException
 
 import network
+import relay
+import store
 import tiering
 from faults import FAULTS
 from node import LAUNCHER, Node
+from relay import Relay
+from store import Store
 from waiting import wait_until
 from workload import Workload
 
@@ -26,6 +30,7 @@ EXAMPLES = """examples:
   sudo chaos/run                       every fault once
   sudo chaos/run power --rounds 5      each kind of power cut five times
   sudo chaos/run kill-all --nodes 5 --seed 7
+  sudo MILLRACE_WEED=/opt/seaweedfs/weed chaos/run --relay store power
 """
 
 
@@ -33,16 +38,22 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         "chaos/run", description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("faults", nargs="*", metavar="FAULT", help="one of these, or its start: " + ", ".join(FAULTS))
+    names = f"{', '.join(FAULTS)}, and with --relay {', '.join(relay.FAULTS)}"
+    parser.add_argument("faults", nargs="*", metavar="FAULT", help="one of these, or its start: " + names)
     parser.add_argument("--rounds", type=int, default=1, help="how often each fault happens (default: 1)")
     parser.add_argument("--nodes", type=int, choices=[3, 5], default=3, help="the size of the cluster (default: 3)")
     parser.add_argument("--seed", type=int, default=Random().randrange(10**6), help="chooses order, victims and times")
     parser.add_argument("--config", action="append", default=[], metavar="KEY=VALUE", help="a topic config")
     parser.add_argument("--tiered", action="store_true", help="move tiny segments to an object store all the time")
+    parser.add_argument("--relay", action="store_true", help="replicate between three racks through a faulty store")
     arguments = parser.parse_args()
+    known = [*FAULTS, *relay.FAULTS] if arguments.relay else list(FAULTS)
     for start in arguments.faults:
-        if not any(name.startswith(start) for name in FAULTS):
-            parser.error(f"unknown fault '{start}'. Choose from: {', '.join(FAULTS)}")
+        if not any(name.startswith(start) for name in known):
+            parser.error(f"unknown fault '{start}'. Choose from: {names}")
+    arguments.faults = [name for name in known if name.startswith(tuple(arguments.faults) or "")]
+    if arguments.relay and not all(map(shutil.which, ["curl", os.environ.get("MILLRACE_WEED", "")])):
+        parser.error("--relay needs curl, and the path of SeaweedFS's program weed in MILLRACE_WEED")
     if not all("=" in config for config in arguments.config):
         parser.error("--config needs KEY=VALUE, such as segment.bytes=1048576")
     if arguments.rounds < 1:
@@ -70,46 +81,70 @@ def await_recovery(nodes: list[Node], workload: Workload) -> None:
     wait_until("all partitions can be written and read, and have all replicas in sync", has_recovered)
 
 
-def inject(faults: list[str], nodes: list[Node], workload: Workload, random: Random) -> None:
+def inject(faults: list[str], nodes: list[Node], workload: Workload, relaying: Relay | None, random: Random) -> None:
     await_recovery(nodes, workload)
     print(f"{'FAULT':20}{'RECOVERY':>10}{'ACKNOWLEDGED':>14}", flush=True)
     for name in random.sample(faults, len(faults)):
+        if relaying:
+            relaying.await_downloads()
         time.sleep(random.uniform(1, 3))
         leaders = workload.leaders()
         victims = sorted(random.sample(nodes, len(nodes)), key=lambda node: node.id not in leaders)
         print(f"{name:20}", end="", flush=True)
-        FAULTS[name](victims, random)
+        if relaying and name in relay.FAULTS:
+            relay.FAULTS[name](relaying, victims, random)
+        else:
+            FAULTS[name](victims, random)
         ended = time.monotonic()
         await_recovery(nodes, workload)
         print(f"{time.monotonic() - ended:8.1f} s{len(workload.history.acknowledged):14}", flush=True)
+    if relaying:
+        relaying.await_downloads()
 
 
-def report(nodes: list[Node], workload: Workload) -> bool:
+def report(nodes: list[Node], workload: Workload, relaying: Relay | None) -> bool:
     """Prints the verdicts, and returns whether all are good."""
     violations = {rule: list(map(str, records)) for rule, records in workload.history.violations().items()}
     violations["no task of a node fails"] = [line for node in nodes for line in node.failed_tasks()]
+    if relaying:
+        violations |= relaying.violations()
     print()
     for rule, cases in violations.items():
         print(f"FAILED  {rule}: {len(cases)}, such as {cases[0]}" if cases else f"ok      {rule}")
-    return not any(violations.values())
+    has_relayed = relaying is None or relaying.report()
+    return has_relayed and not any(violations.values())
+
+
+def node_settings(arguments: argparse.Namespace, output: Path, node_id: int) -> list[str]:
+    settings = tiering.NODE_SETTINGS if arguments.tiered else []
+    if arguments.relay:
+        return [*settings, *store.NODE_SETTINGS, *relay.node_settings(node_id)]
+    return [*settings, tiering.directory_store(output)] if arguments.tiered else []
+
+
+def topic_configs(arguments: argparse.Namespace) -> dict[str, str]:
+    return {
+        **(tiering.TOPIC_CONFIGS if arguments.tiered else {}),
+        **(relay.TOPIC_CONFIGS if arguments.relay else {}),
+        **dict(config.split("=", 1) for config in arguments.config),
+    }
 
 
 def run(arguments: argparse.Namespace, output: Path) -> bool:
     ids = range(1, arguments.nodes + 1)
     network.set_up(ids)
-    settings = tiering.node_settings(output) if arguments.tiered else []
-    nodes = [Node(node_id, ids, output, arguments.seed, settings) for node_id in ids]
+    s3 = Store(arguments.seed) if arguments.relay else None
+    if s3:
+        s3.start(os.environ["MILLRACE_WEED"], output)
+    nodes = [Node(node_id, ids, output, arguments.seed, node_settings(arguments, output, node_id)) for node_id in ids]
     wait_until("all nodes listen", lambda: all(node.is_listening() for node in nodes))
     workload = Workload(",".join(node.address for node in nodes))
-    configs = dict(config.split("=", 1) for config in arguments.config)
-    if arguments.tiered:
-        configs = tiering.TOPIC_CONFIGS | configs
-    wait_until("the topic is created", lambda: workload.try_create_topic(configs))
-    faults = [name for name in FAULTS if name.startswith(tuple(arguments.faults) or "")] * arguments.rounds
+    relaying = Relay(s3, workload) if s3 else None
+    wait_until("the topic is created", lambda: workload.try_create_topic(topic_configs(arguments)))
     recovered = False
     workload.start(tiering.PRODUCER_SETTINGS if arguments.tiered else {})
     try:
-        inject(faults, nodes, workload, Random(arguments.seed))
+        inject(arguments.faults * arguments.rounds, nodes, workload, relaying, Random(arguments.seed))
         recovered = True
     except (TimeoutError, ChildProcessError, KafkaException) as failure:
         print(f"\nFAILED  {failure}")
@@ -117,7 +152,10 @@ def run(arguments: argparse.Namespace, output: Path) -> bool:
         workload.stop()
     workload.read_everything()
     (output / "history.json").write_text(json.dumps(vars(workload.history)))
-    return report(nodes, workload) and recovered and (not arguments.tiered or tiering.report(output))
+    is_good = report(nodes, workload, relaying) and recovered
+    if arguments.tiered:
+        is_good &= tiering.report(s3.uploaded_segments if s3 else tiering.segments_in_directory(output))
+    return is_good
 
 
 def main() -> int:

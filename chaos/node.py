@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import network
+import store
 from mount import Mount
 
 LAUNCHER = Path(__file__).resolve().parent.parent / "millrace"
@@ -44,7 +45,7 @@ class Node:
                 stdout=log,
                 stderr=log,
                 group=network.group_id(self.id),
-                env={**os.environ, "MILLRACE_NO_BUILD": "1"},
+                env={**os.environ, **store.ENVIRONMENT, "MILLRACE_NO_BUILD": "1"},
             )
 
     def is_listening(self) -> bool:

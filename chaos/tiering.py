@@ -18,18 +18,23 @@ if libversion()[1] < 0x02030000:
     # out of order (its pull request 4438). Small batches make that more likely.
     PRODUCER_SETTINGS["max.in.flight"] = "1"
 
-
-def node_settings(output: Path) -> list[str]:
-    return [
-        f"remote.storage.url={(output / 'store').as_uri()}",
-        "remote.storage.max.lag.ms=1000",
-        "remote.storage.backup.interval.ms=1000",
-        "remote.log.manager.task.interval.ms=200",
-        "log.retention.check.interval.ms=500",
-    ]
+NODE_SETTINGS = [
+    "remote.storage.max.lag.ms=1000",
+    "remote.storage.backup.interval.ms=1000",
+    "remote.log.manager.task.interval.ms=200",
+    "log.retention.check.interval.ms=500",
+]
 
 
-def report(output: Path) -> bool:
-    segments = len(list(output.glob("store/topics/*/*/*.log")))
+def directory_store(output: Path) -> str:
+    """The setting for a store that no fault affects."""
+    return f"remote.storage.url={(output / 'store').as_uri()}"
+
+
+def segments_in_directory(output: Path) -> int:
+    return len(list(output.glob("store/topics/*/*/*.log")))
+
+
+def report(segments: int) -> bool:
     print(f"{'ok' if segments else 'FAILED':8}the object store has segments: {segments}")
     return segments > 0

@@ -51,12 +51,20 @@ class Workload:
 
     def has_recovered(self, first_number: int) -> bool:
         """Whether all replicas are in sync, and a record from this number on was written and read in each partition."""
+        in_sync = [partition for partition in self._partitions() if len(partition.isrs) == REPLICAS]
+        return self.has_carried(first_number) and len(in_sync) == PARTITIONS
+
+    def has_carried(self, first_number: int) -> bool:
+        """Whether a record from this number on was written and read in each partition."""
         if self._running.done():
             self._running.result()  # raises what ended it
         writable = {record.partition for record in self.history.acknowledged if record.number >= first_number}
         readable = {record.partition for record in self.history.read if record.number >= first_number}
-        in_sync = [partition for partition in self._partitions() if len(partition.isrs) == REPLICAS]
-        return len(writable) == len(readable) == len(in_sync) == PARTITIONS
+        return len(writable) == len(readable) == PARTITIONS
+
+    def lacks_replicas(self) -> bool:
+        """Whether a replica is known to be out of sync."""
+        return any(len(partition.isrs) < REPLICAS for partition in self._partitions())
 
     def read_everything(self) -> None:
         consumer = self._consumer()

@@ -143,7 +143,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        options: ["--rounds 3", "--tiered"]
+        options: ["--rounds 3", "--tiered", "--relay"]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
@@ -152,5 +152,11 @@ jobs:
           java-version: 17
           cache: maven
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq python3-confluent-kafka python3-fusepy iproute2 nftables
+      - if: matrix.options == '--relay'
+        uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - if: matrix.options == '--relay'
+        run: source .ci/setup.d/s3.sh && echo "MILLRACE_WEED=$MILLRACE_WEED" >>"$GITHUB_ENV"
       - run: ./millrace --version
-      - run: sudo --preserve-env=JAVA_HOME chaos/run ${{ matrix.options }} --seed ${{ github.run_number }}
+      - run: sudo --preserve-env=JAVA_HOME,MILLRACE_WEED chaos/run ${{ matrix.options }} --seed ${{ github.run_number }}

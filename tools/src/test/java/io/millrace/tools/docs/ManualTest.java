@@ -35,7 +35,7 @@ class ManualTest {
   /** The flags of other programs that a page names without their command. */
   private static final Map<String, Set<String>> FOREIGN_FLAGS =
       Map.of(
-          "chaos/README.md", Set.of("--tiered"),
+          "chaos/README.md", Set.of("--tiered", "--relay"),
           "docs/compatibility.md",
               Set.of("--bootstrap-controller", "--preserve-throttles", "--cancel"),
           "docs/connectors.md", Set.of("--build-arg"),
