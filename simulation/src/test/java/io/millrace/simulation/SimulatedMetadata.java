@@ -162,7 +162,8 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
               directory,
               rack,
               List.of(new Endpoint("P", "h", 1, "PLAINTEXT")),
-              stoppedCleanly);
+              stoppedCleanly,
+              image.revision());
       quorum
           .ask(life, request)
           .thenAccept(

@@ -169,7 +169,11 @@ final class SessionKeeper {
     }
     long sentAt = clock.monotonicNanos();
     calls
-        .ask(request, actor(request.brokerId()), () -> true, REGISTER_TIMEOUT_NANOS)
+        .ask(
+            request.knowing(imageRevision.getAsLong()),
+            actor(request.brokerId()),
+            () -> true,
+            REGISTER_TIMEOUT_NANOS)
         .whenComplete(
             (answer, error) -> {
               if (abandoned) {
@@ -200,6 +204,10 @@ final class SessionKeeper {
       LOG.info("Registered, broker={} epoch={}", request.brokerId(), response.epoch());
       registered.complete(response.epoch());
       beat();
+      return;
+    }
+    if (result.error() == ErrorCode.STALE_BROKER_EPOCH) { // The image is still catching up.
+      loop.schedule(() -> sendRegistration(request), FENCED_BEAT_NANOS);
       return;
     }
     long now = clock.monotonicNanos();

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints the addresses of its listeners
  * @param stoppedCleanly whether the last run closed all logs, so that none can have lost its end
  *     unnoticed
+ * @param knownRevision of the sender's metadata; 0 if it has none, or runs release 1.3.0
  */
 public record RegisterBroker(
     int brokerId,
@@ -37,8 +38,19 @@ public record RegisterBroker(
     Uuid directory,
     @Nullable String rack,
     List<Endpoint> endpoints,
-    @Internal boolean stoppedCleanly)
+    @Internal boolean stoppedCleanly,
+    @Internal long knownRevision)
     implements ControllerRequest<RegisterBroker.Response> {
+
+  public RegisterBroker(
+      int brokerId,
+      Uuid incarnation,
+      Uuid directory,
+      @Nullable String rack,
+      List<Endpoint> endpoints,
+      boolean stoppedCleanly) {
+    this(brokerId, incarnation, directory, rack, endpoints, stoppedCleanly, 0);
+  }
 
   /** For a broker that may have crashed. */
   public RegisterBroker(
@@ -52,6 +64,13 @@ public record RegisterBroker(
 
   public RegisterBroker {
     endpoints = List.copyOf(endpoints);
+  }
+
+  /** The same registration, from a process whose metadata have reached this revision. */
+  @Internal
+  public RegisterBroker knowing(long revision) {
+    return new RegisterBroker(
+        brokerId, incarnation, directory, rack, endpoints, stoppedCleanly, revision);
   }
 
   /**
@@ -92,6 +111,14 @@ public record RegisterBroker(
                 + ":"
                 + old.endpoints().get(0).port()
                 + ". Choose another node.id.");
+      }
+      // A delayed request of a process that has ended must not replace its successor. The
+      // successor's disks would then seem to have missed a run, as after a restore.
+      if (knownRevision > 0 && knownRevision < old.epoch()) {
+        return reject(
+            ErrorCode.STALE_BROKER_EPOCH,
+            "broker %s has registered at revision %s, but the sender knows only revision %s"
+                .formatted(brokerId, old.epoch(), knownRevision));
       }
       // The former process has ended. Other brokers lead its partitions until this one has caught
       // up. A fenced broker stays in the ISRs of partitions that wait for one of their replicas.

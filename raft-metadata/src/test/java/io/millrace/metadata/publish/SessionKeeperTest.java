@@ -34,6 +34,8 @@ class SessionKeeperTest {
   private final EventLoop loop = time.loop("client");
   private final List<Long> beats = new ArrayList<>();
   private boolean isIdTaken;
+  private long revision = 1;
+  private long lastRegistration = 1;
 
   @ParameterizedTest
   @CsvSource({"100,true,100", "1500,true,1500", "1500,false,400"})
@@ -71,6 +73,22 @@ class SessionKeeperTest {
     }
   }
 
+  @Test
+  void registration_isRepeated_untilTheImageShowsTheLastRun() {
+    try (NetworkLoops unused = new NetworkLoops("test", 1)) {
+      SessionKeeper session = session(unused);
+      lastRegistration = 5;
+      loop.execute(() -> session.register(BROKER));
+      time.runFor(60 * SECOND);
+      assertThat(session.epoch()).isNegative();
+
+      revision = 5;
+      time.runFor(SECOND / 10);
+
+      assertThat(session.epoch()).isOne();
+    }
+  }
+
   private SessionKeeper session(NetworkLoops unused) {
     return new SessionKeeper(
         new ControllerCalls(new AnsweringVoter(), loop, time, () -> "", () -> 1, voter -> {}),
@@ -78,7 +96,7 @@ class SessionKeeperTest {
             new ControllerNetwork(unused, null), loop, 1, List.of(), voters -> {}, voter -> {}),
         loop,
         time,
-        () -> 1,
+        () -> revision,
         Duration.ofSeconds(6));
   }
 
@@ -100,6 +118,12 @@ class SessionKeeperTest {
       ErrorCode refusal =
           registers ? ErrorCode.DUPLICATE_BROKER_REGISTRATION : ErrorCode.STALE_BROKER_EPOCH;
       Result result = isIdTaken ? Result.of(refusal, "another process has this id") : Result.OK;
+      if (Operations.decodeRequest(
+                  request.getOperation().getNumber(), request.getOperation().getRequest())
+              instanceof RegisterBroker sent
+          && sent.knownRevision() < lastRegistration) {
+        result = Result.of(ErrorCode.STALE_BROKER_EPOCH, "there is a later registration");
+      }
       ControllerResponse answer =
           registers
               ? new RegisterBroker.Response(result, 1)

@@ -82,6 +82,19 @@ class BrokerOperationsTest {
   }
 
   @Test
+  void delayedRegistrationOfAnEndedProcess_doesNotReplaceItsSuccessor() {
+    MetadataImage first = started(image, registration(1, 98, 7));
+    RegisterBroker delayed = registration(1, 98, 7).knowing(first.revision());
+    MetadataImage second = started(first, registration(1, 99, 7).knowing(first.revision()));
+
+    var decision = decide(second, delayed, true);
+
+    assertThat(decision.response().result().error()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
+    assertThat(decision.changes()).isEmpty();
+    assertThat(decide(second, delayed.knowing(second.revision()), true).changes()).isNotEmpty();
+  }
+
+  @Test
   void emptyDirectoryOfTheOnlyReplicaInSync_stopsItsPartitions_untilTheFormerOneReturns() {
     MetadataImage alone = Images.withoutEligible(allFenced());
 
