@@ -5,7 +5,6 @@ import io.millrace.replica.LogComparator;
 import io.millrace.replica.LogExtent;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,16 +17,6 @@ public record LogEnd(int epoch, long offset) implements Comparable<LogEnd> {
 
   /** For a partition that waits for a replica. No log is ahead of this. */
   public static final LogEnd UNDECIDED = new LogEnd(Integer.MAX_VALUE, 0);
-
-  /**
-   * The brokers with the best log of a partition.
-   *
-   * @param ends by broker
-   */
-  @Internal
-  public static Set<Integer> best(Map<Integer, LogEnd> ends) {
-    return LogComparator.best(extentsOf(ends));
-  }
 
   /**
    * Gives an epoch to the logs that know none, as {@link LogComparator#epochOf} does.

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasNewId whether the logs were superseded. No client knows the offsets of this id, so a
  *     partition without a log can start empty; otherwise it is lost
  * @param replace as in {@link UndeleteTopic}
+ * @param extents more about the same logs; empty from release 1.3.0
  */
 @Internal
 public record AdoptTopic(
@@ -37,10 +39,20 @@ public record AdoptTopic(
     String name,
     Map<Integer, Map<Integer, LogEnd>> logs,
     boolean hasNewId,
-    @Nullable GracePeriod replace)
+    @Nullable GracePeriod replace,
+    Map<Integer, Map<Integer, LogExtent>> extents)
     implements ControllerRequest<UndeleteTopic.Response> {
   private static final Map<String, String> KEEP_RECORDS =
       Map.of("retention.ms", "-1", "retention.bytes", "-1", "cleanup.policy", "delete");
+
+  public AdoptTopic(
+      Uuid id,
+      String name,
+      Map<Integer, Map<Integer, LogEnd>> logs,
+      boolean hasNewId,
+      @Nullable GracePeriod replace) {
+    this(id, name, logs, hasNewId, replace, Map.of());
+  }
 
   @Override
   public boolean waitsForBrokers() {
@@ -62,7 +74,7 @@ public record AdoptTopic(
     }
     UndeleteTopic undelete = new UndeleteTopic(id, replace);
     if (deleted != null) {
-      return undelete.bringBack(deleted, name, logs, image, context);
+      return undelete.bringBack(deleted, name, this::extentsOf, image, context);
     }
     if (image.topics().isPurged(id) || logs.isEmpty()) {
       return refuse("was purged");
@@ -73,7 +85,16 @@ public record AdoptTopic(
           "has " + count + " partitions; the limit is " + context.topics().maxPartitionsPerTopic());
     }
     int firstEpoch = NewPartitions.firstEpochOfOldTopic(context);
-    return undelete.bringBack(asDeleted(count, firstEpoch, image), name, logs, image, context);
+    return undelete.bringBack(
+        asDeleted(count, firstEpoch, image), name, this::extentsOf, image, context);
+  }
+
+  /** By broker. */
+  private Map<Integer, LogExtent> extentsOf(int partition) {
+    Map<Integer, LogExtent> found = new TreeMap<>(extents.getOrDefault(partition, Map.of()));
+    logs.getOrDefault(partition, Map.of())
+        .forEach((broker, end) -> found.putIfAbsent(broker, end.extent()));
+    return found;
   }
 
   private DeletedTopicImage asDeleted(int count, int firstEpoch, MetadataImage image) {
@@ -89,7 +110,10 @@ public record AdoptTopic(
       LogEnd newest = Collections.max(ends.values());
       List<Integer> replicas = new ArrayList<>(ends.keySet());
       Collections.rotate(replicas, -index); // spreads the preferred leaders
-      List<Integer> isr = UndeleteTopic.withNewestLog(replicas, ends);
+      List<Integer> isr =
+          logs.containsKey(index)
+              ? UndeleteTopic.withBestLog(replicas, extentsOf(index))
+              : replicas;
       int epoch = Math.max(firstEpoch, newest.epoch());
       var state =
           new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0)

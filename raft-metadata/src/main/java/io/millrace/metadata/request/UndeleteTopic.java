@@ -8,7 +8,6 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.placement.LeaderElector;
 import io.millrace.metadata.placement.Partitions;
-import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
@@ -16,10 +15,13 @@ import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogComparator;
+import io.millrace.replica.LogExtent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +58,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
               : Result.of(
                   ErrorCode.INVALID_REQUEST, "the grace period of topic " + id + " is over"));
     }
-    return bringBack(deleted, deleted.topic().name(), Map.of(), image, context);
+    return bringBack(deleted, deleted.topic().name(), partition -> Map.of(), image, context);
   }
 
   /**
@@ -75,7 +77,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
   ControlDecision<Response> bringBack(
       DeletedTopicImage deleted,
       String name,
-      Map<Integer, Map<Integer, LogEnd>> logs,
+      IntFunction<Map<Integer, LogExtent>> logs,
       MetadataImage image,
       DecisionContext context) {
     Result allowed = check(name, image, context);
@@ -102,9 +104,9 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
       PartitionImage next = resume(state, intact, active);
       if (isIncomplete(state, intact)) {
         incomplete.add(state.partition());
-        Map<Integer, LogEnd> ends = new HashMap<>(logs.getOrDefault(state.partition(), Map.of()));
-        ends.values().removeIf(LogEnd.EMPTY::equals); // even an unreadable log may have more
-        List<Integer> best = withNewestLog(next.replicas(), ends);
+        Map<Integer, LogExtent> ends = new HashMap<>(logs.apply(state.partition()));
+        ends.values().removeIf(log -> log.end() == 0); // even an unreadable log may have more
+        List<Integer> best = withBestLog(next.replicas(), ends);
         next = next.asLost(best.isEmpty() ? next.isr() : best);
         if (allowsUncleanElection(deleted, image)) {
           next = LeaderElector.elect(next, active, false);
@@ -120,11 +122,11 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
         || Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test);
   }
 
-  /** The replicas whose logs end last; empty if no replica has a log. */
-  static List<Integer> withNewestLog(List<Integer> replicas, Map<Integer, LogEnd> logs) {
-    Map<Integer, LogEnd> ends = new HashMap<>(logs);
+  /** Empty if no replica has a log. */
+  static List<Integer> withBestLog(List<Integer> replicas, Map<Integer, LogExtent> logs) {
+    Map<Integer, LogExtent> ends = new HashMap<>(logs);
     ends.keySet().retainAll(replicas);
-    return replicas.stream().filter(LogEnd.best(ends)::contains).toList();
+    return replicas.stream().filter(LogComparator.best(ends)::contains).toList();
   }
 
   private Result check(String name, MetadataImage image, DecisionContext context) {

@@ -13,8 +13,8 @@ class EmptiedLogTest {
   @ParameterizedTest
   @CsvSource({"10,1", "11,2", "12,2"})
   void emptiedLog_winsOnlyAgainstAShorterLog(long otherEnd, int winner) {
-    Map<Integer, LogEnd> ends = Map.of(1, new LogEnd(-1, 11), 2, new LogEnd(3, otherEnd));
+    var ends = Map.of(1, new LogEnd(-1, 11).extent(), 2, new LogEnd(3, otherEnd).extent());
 
-    assertThat(UndeleteTopic.withNewestLog(List.of(1, 2), ends)).containsExactly(winner);
+    assertThat(UndeleteTopic.withBestLog(List.of(1, 2), ends)).containsExactly(winner);
   }
 }

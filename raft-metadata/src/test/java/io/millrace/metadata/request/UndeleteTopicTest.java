@@ -13,6 +13,7 @@ import io.millrace.metadata.kv.KvFormat;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogExtent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +188,22 @@ class UndeleteTopicTest {
         .isEqualTo("delete");
     assertThat(run(adopt).result()).as("repeated").isEqualTo(Result.OK);
     assertThat(run(new PurgeUnknownTopics(List.of(id))).isOk()).as("a late purge").isFalse();
+  }
+
+  @Test
+  void adoptedLogWithCommittedRecords_winsAgainstANewerEpochThatWasNeverCommitted() {
+    Uuid id = new Uuid(4, 4);
+    var ends = Map.of(1, new LogEnd(3, 90), 2, new LogEnd(4, 85));
+    var extents =
+        Map.of(
+            1, LogExtent.endingAt(3, 90, true).with(0, 90),
+            2, LogExtent.endingAt(4, 85, true).with(80, 80));
+
+    run(new AdoptTopic(id, "orders", Map.of(0, ends), false, null, Map.of(0, extents)));
+
+    PartitionImage state = Objects.requireNonNull(image.topics().partition(id, 0));
+    assertThat(state.isr()).containsExactly(1);
+    assertThat(state.leaderEpoch()).isGreaterThan(4);
   }
 
   @Test

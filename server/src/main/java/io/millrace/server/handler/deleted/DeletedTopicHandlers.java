@@ -6,7 +6,6 @@ import io.millrace.log.LogManager;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
-import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.PurgeTopics;
@@ -129,10 +128,7 @@ public final class DeletedTopicHandlers {
               }
               return problem != null
                   ? refused(problem)
-                  : send(
-                      context,
-                      new AdoptTopic(id, name, survey.ends(), survey.isSuperseded(), replace),
-                      request);
+                  : send(context, survey.adoption(id, name, replace), request);
             });
   }
 

@@ -10,9 +10,11 @@ import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeKeptLogsResponse;
 import io.millrace.protocol.message.DescribeKeptLogsResponse.KeptLog;
+import io.millrace.replica.LogExtent;
 import io.millrace.replication.PartitionRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -67,6 +69,7 @@ final class SetAsideLogsHandler {
   }
 
   private KeptLog describe(SetAsideLog log, EpochEnd end) {
+    LogExtent extent = Objects.requireNonNullElse(log.extent(), LogExtent.EMPTY);
     return KeptLog.builder()
         .topic(log.hasName() ? log.id().topic() : null)
         .topicId(log.id().topicId())
@@ -78,6 +81,8 @@ final class SetAsideLogsHandler {
         .purgeMs(registry.expiresAtMs(log))
         .epoch(end.epoch())
         .endOffset(end.endOffset())
+        .epochStart(extent.lastEpochStart())
+        .highWatermark(extent.highWatermark())
         .build();
   }
 }

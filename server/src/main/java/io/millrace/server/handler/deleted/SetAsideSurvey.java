@@ -9,12 +9,15 @@ import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.AdoptTopic;
+import io.millrace.metadata.request.GracePeriod;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeKeptLogsRequest;
 import io.millrace.protocol.message.DescribeKeptLogsResponse;
 import io.millrace.protocol.message.DescribeKeptLogsResponse.KeptLog;
 import io.millrace.protocol.message.ListDeletedTopicsResponse.KeptTopic;
 import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.replica.LogExtent;
 import io.millrace.server.peer.BrokerDialer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +33,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the brokers have said about the logs that they have set aside.
@@ -161,23 +166,37 @@ record SetAsideSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Intege
         .toList();
   }
 
-  /** In the survey of one topic: whether its logs have been given a new id. */
-  boolean isSuperseded() {
-    return answers.values().stream()
-        .flatMap(answer -> answer.logs().stream())
-        .anyMatch(KeptLog::superseded);
+  /** In the survey of one topic: the request that makes a topic from its logs. */
+  AdoptTopic adoption(Uuid topicId, String name, @Nullable GracePeriod replace) {
+    boolean isSuperseded =
+        answers.values().stream()
+            .flatMap(answer -> answer.logs().stream())
+            .anyMatch(KeptLog::superseded);
+    return new AdoptTopic(
+        topicId, name, ends(), isSuperseded, replace, byPartition(SetAsideSurvey::extentOf));
   }
 
   /** By partition and broker. */
   Map<Integer, Map<Integer, LogEnd>> ends() {
-    Map<Integer, Map<Integer, LogEnd>> ends = new TreeMap<>();
+    return byPartition(log -> new LogEnd(log.epoch(), log.endOffset()));
+  }
+
+  /** A broker of release 1.3.0 sends no high watermark, so its log is never a dead end. */
+  private static LogExtent extentOf(KeptLog log) {
+    LogExtent end = LogExtent.endingAt(log.epoch(), log.endOffset(), true);
+    return log.highWatermark() >= 0 ? end.with(log.epochStart(), log.highWatermark()) : end;
+  }
+
+  private <T> Map<Integer, Map<Integer, T>> byPartition(Function<KeptLog, T> value) {
+    Map<Integer, Map<Integer, T>> values = new TreeMap<>();
     answers.forEach(
         (broker, answer) -> {
           for (KeptLog log : answer.logs()) {
-            ends.computeIfAbsent(log.partition(), index -> new TreeMap<>())
-                .put(broker, new LogEnd(log.epoch(), log.endOffset()));
+            values
+                .computeIfAbsent(log.partition(), index -> new TreeMap<>())
+                .put(broker, value.apply(log));
           }
         });
-    return ends;
+    return values;
   }
 }

@@ -46,7 +46,7 @@ public final class KeptTopics {
   public @Nullable AdoptTopic adoption(String name, @Nullable GracePeriod replace) {
     return survey.stillOpen(topicId).isEmpty()
             && answers.values().stream().allMatch(DescribeKeptLogsResponse::allDisksOnline)
-        ? new AdoptTopic(topicId, name, survey.ends(), survey.isSuperseded(), replace)
+        ? survey.adoption(topicId, name, replace)
         : null;
   }
 
