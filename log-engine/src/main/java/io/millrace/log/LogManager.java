@@ -235,13 +235,23 @@ public interface LogManager {
 
   /**
    * Creates an empty log for a copy of a replica in another directory. It is not among {@link
-   * #logs()}, and the next start deletes it unless {@link #replaceByCopy} was called. Blocks on the
-   * disk; any thread.
+   * #logs()}, and the next start sets it aside unless {@link #replaceByCopy} was called. Blocks on
+   * the disk; any thread.
    *
    * @param directory the root of a directory in service
    * @throws LogStorageException if there is a copy already, or the directory is not in service
    */
   PartitionLog createCopy(TopicPartitionId id, String directory, LogConfig config);
+
+  /**
+   * @param inSyncEpoch the leader epoch in which the replica is in sync, or -1. Earlier losses are
+   *     then no reason to keep an unfinished copy for good
+   */
+  @Internal
+  default PartitionLog createCopy(
+      TopicPartitionId id, String directory, LogConfig config, int inSyncEpoch) {
+    return createCopy(id, directory, config);
+  }
 
   /**
    * Replaces a log with its copy and deletes the original. Nothing may use the log any more, and

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.Uuid;
@@ -109,6 +110,44 @@ class LogCopyTest {
         .singleElement()
         .matches(log -> log.records() == 7 && log.expiry() != null);
     logs.createCopy(ID, other(), LogConfig.DEFAULT);
+  }
+
+  /** A loss before that epoch does not end the expiry, however old the copied records are. */
+  @Test
+  void unfinishedCopy_expiresWithTheEpochInWhichItsReplicaWasInSync() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT, 10_001), 2);
+
+    restart();
+
+    assertThat(logs.setAsideLogs())
+        .extracting(SetAsideLog::expiry)
+        .containsExactly(new SetAsideLog.Expiry(ID.topicId(), 10_001));
+  }
+
+  /** An undeleted copy has no configs that would explain the gaps of a compaction. */
+  @Test
+  void unfinishedCopyOfACompactedLog_opensIntact_afterItsTornLastBatchIsCutOff()
+      throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    SimulatedStorage disk = other().equals(first.describe()) ? first : second;
+    LogConfig compacted = LogFixture.settings("cleanup.policy", "compact");
+    PartitionLog copy = logs.createCopy(ID, other(), compacted);
+    for (long offset : List.of(0L, 5L, 9L)) {
+      copy.appendAsFollower(Batches.ofLeader(offset, 0, clock.wallMillis(), "x"));
+    }
+    ManualLoop.runAll(append, flush);
+    abandon();
+    disk.corrupt(
+        ID.directoryName() + "/" + SegmentFiles.name(0, SegmentFiles.LOG), copy.sizeInBytes() - 1);
+    logs = open();
+
+    SetAsideLog aside = logs.setAsideLogs().iterator().next();
+    PartitionLog undeleted = logs.getOrCreate(aside.id(), LogConfig.DEFAULT);
+
+    assertThat(aside.endOffset()).isEqualTo(10);
+    assertThat(undeleted.logEndOffset()).isEqualTo(6);
+    assertThat(undeleted.damage()).isNull();
   }
 
   @Test

@@ -271,7 +271,10 @@ final class DirectoryMoves {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     try {
-      PartitionLog copy = logs.createCopy(replica.id(), target.path(), configOfCopy(replica));
+      RoleSnapshot role = replica.role();
+      int inSyncEpoch = role.isr().contains(context.nodeId()) ? role.leaderEpoch() : -1;
+      PartitionLog copy =
+          logs.createCopy(replica.id(), target.path(), configOfCopy(replica), inSyncEpoch);
       if (reason != null) {
         reasons.put(replica.id(), reason);
       } else if (pin(copy) != ErrorCode.NONE) {

@@ -762,8 +762,14 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
+  public PartitionLog createCopy(TopicPartitionId id, String directory, LogConfig config) {
+    return createCopy(id, directory, config, -1);
+  }
+
+  @Internal
+  @Override
   public synchronized PartitionLog createCopy(
-      TopicPartitionId id, String directory, LogConfig config) {
+      TopicPartitionId id, String directory, LogConfig config, int inSyncEpoch) {
     if (closed || copyHolder(id) != null) {
       throw new LogStorageException(
           closed ? "the logs are closed" : "log " + id + " is already being copied");
@@ -772,7 +778,7 @@ public final class DirectoryLogManager implements LogManager {
       DirectoryRuntime runtime = served.runtime();
       if (runtime.isAt(directory) && runtime.isOnline()) {
         freeName(id);
-        return runtime.catalog().createCopy(id, config);
+        return runtime.catalog().createCopy(id, config, inSyncEpoch);
       }
     }
     throw new LogStorageException("log directory " + directory + " is not in service");

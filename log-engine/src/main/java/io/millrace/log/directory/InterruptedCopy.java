@@ -12,6 +12,7 @@ import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,6 +23,20 @@ import java.util.concurrent.CompletableFuture;
 record InterruptedCopy(LogStorage storage, String directory) {
 
   private record End(long offset, int epoch) {}
+
+  /** The content of the file that marks a directory as a copy. Release 1.3.0 leaves it empty. */
+  static byte[] markOf(int inSyncEpoch) {
+    return Integer.toString(inSyncEpoch).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private int inSyncEpoch() throws IOException {
+    byte[] mark = AtomicFile.read(storage, AtomicFile.join(directory, LogCatalog.COPY));
+    try {
+      return mark == null ? -1 : Integer.parseInt(new String(mark, StandardCharsets.US_ASCII));
+    } catch (NumberFormatException e) {
+      return -1;
+    }
+  }
 
   /** Returns false if the copy has no records, or if only its removal can make room. */
   boolean setAside(SetAsideLogs setAside) throws IOException {
@@ -45,7 +60,7 @@ record InterruptedCopy(LogStorage storage, String directory) {
           OffsetsCheckpoint.Entry.startingAt(id, start),
           end.offset,
           Reason.SUPERSEDED,
-          new Expiry(id.topicId(), end.epoch),
+          new Expiry(id.topicId(), Math.max(end.epoch, inSyncEpoch())),
           CompletableFuture.completedFuture(null));
       return true;
     } catch (DiskFullException e) {

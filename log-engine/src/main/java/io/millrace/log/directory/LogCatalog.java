@@ -193,7 +193,7 @@ final class LogCatalog {
    *     log, which are kept, or by this log, which could not be read at start
    */
   SegmentedLog create(TopicPartitionId id, LogConfig logConfig) {
-    SegmentedLog log = make(id, logConfig, false);
+    SegmentedLog log = make(id, logConfig, null);
     logs.put(id.directoryName(), log);
     if (eraser.isLeaving(id.directoryName())) { // the checkpoint may describe the deleted log
       appendLoop.execute(() -> host.checkpointSoon(() -> {}));
@@ -205,8 +205,8 @@ final class LogCatalog {
    * As {@link #create}, but the log is a copy of one in another directory until {@link
    * #completeCopy}.
    */
-  SegmentedLog createCopy(TopicPartitionId id, LogConfig logConfig) {
-    SegmentedLog copy = make(id, logConfig, true);
+  SegmentedLog createCopy(TopicPartitionId id, LogConfig logConfig, int inSyncEpoch) {
+    SegmentedLog copy = make(id, logConfig, InterruptedCopy.markOf(inSyncEpoch));
     copies.put(id.directoryName(), copy);
     return copy;
   }
@@ -244,7 +244,11 @@ final class LogCatalog {
     return log;
   }
 
-  private SegmentedLog make(TopicPartitionId id, LogConfig logConfig, boolean isCopy) {
+  /**
+   * @param copyMark null unless the log is a copy
+   */
+  private SegmentedLog make(TopicPartitionId id, LogConfig logConfig, byte @Nullable [] copyMark) {
+    boolean isCopy = copyMark != null;
     String name = id.directoryName();
     try {
       storage.requireSpareDescriptor(name);
@@ -259,8 +263,8 @@ final class LogCatalog {
     try {
       checkpointer.forget(name);
       storage.createDirectory(name);
-      if (isCopy) {
-        AtomicFile.write(storage, name, COPY, new byte[0]);
+      if (copyMark != null) {
+        AtomicFile.write(storage, name, COPY, copyMark);
       }
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);
