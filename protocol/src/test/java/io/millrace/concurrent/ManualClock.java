@@ -39,6 +39,11 @@ public final class ManualClock implements Clock {
     errorMillis = millis;
   }
 
+  /** Sets the wall clock without any doubt, while the monotonic clock stands still. */
+  public void jumpMillis(long distance) {
+    wallNanos += distance * 1_000_000;
+  }
+
   public void advanceNanos(long duration) {
     nanos += duration;
     wallNanos += duration;

@@ -68,6 +68,8 @@ final class ExpiringLogs {
       PartitionImage known = state != null ? state : ofDeletedTopic(image, expiry, log);
       if (known != null && known.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
         cancelExpiry(log);
+      } else if (known == null && !image.topics().isPurged(expiry.topicId())) {
+        LOG.debug("a log stays while the metadata lack its partition path={}", log.path());
       } else if (state != null && !state.hasLeader()) {
         LOG.debug("a log stays while its partition has no leader path={}", log.path());
       } else if (isDue(log, expiry) || image.topics().isPurged(expiry.topicId())) {

@@ -160,6 +160,20 @@ class KeptRecordsTest {
   }
 
   @Test
+  void recordsThatASlowClockHasDated_stayForTheirWholeDay() {
+    startAndPass(Duration.ofHours(1));
+
+    clock.jumpMillis(Duration.ofDays(40).toMillis());
+    pass(Duration.ofMinutes(1));
+    cutThePower();
+    startAndPass(Duration.ofHours(22));
+    assertThat(kept()).isEqualTo("3-4 expires");
+
+    pass(Duration.ofHours(2));
+    assertThat(kept()).isEmpty();
+  }
+
+  @Test
   void expiringRecords_goWithTheirTopic() {
     startAndPass(Duration.ofMinutes(5));
 
@@ -179,6 +193,18 @@ class KeptRecordsTest {
 
     pass(Duration.ofMinutes(1));
 
+    assertThat(kept()).isEmpty();
+  }
+
+  @Test
+  void expiringRecords_stayWhileARecoveryHasLostTheirTopic() {
+    startAndPass(Duration.ofMinutes(5));
+
+    publish(imageOf(TopicsImage.EMPTY, ConfigsImage.EMPTY));
+    pass(Duration.ofDays(3));
+    assertThat(kept()).isEqualTo("3-4 expires");
+
+    publishPurge();
     assertThat(kept()).isEmpty();
   }
 

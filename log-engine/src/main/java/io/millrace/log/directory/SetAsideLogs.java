@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ final class SetAsideLogs {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
   private static final CompletableFuture<Void> CLOSED = CompletableFuture.completedFuture(null);
 
+  /** Smaller corrections of the clock are not worth a write. */
+  private static final long CLOCK_TOLERANCE_MS = 60_000;
+
   private static final class Entry {
     final SetAsideDirectory log;
 
@@ -56,9 +60,14 @@ final class SetAsideLogs {
     /** Null until the log has been read. */
     volatile @Nullable LogExtent extent;
 
-    Entry(SetAsideDirectory log, CompletableFuture<Void> closed) {
+    /** The date of the note on the monotonic clock, which no correction of the wall clock moves. */
+    final long sinceMonotonicMs;
+
+    Entry(SetAsideDirectory log, CompletableFuture<Void> closed, Clock clock) {
       this.log = log;
       this.closed = closed;
+      this.sinceMonotonicMs =
+          monotonicMs(clock) - Math.max(0, clock.latestMillis() - log.note().sinceMs());
     }
   }
 
@@ -89,7 +98,7 @@ final class SetAsideLogs {
       try {
         SetAsideDirectory log = SetAsideDirectory.read(storage, name);
         if (log != null) {
-          entries.putIfAbsent(SetAsideDirectory.Key.of(log.id()), new Entry(log, CLOSED));
+          entries.putIfAbsent(SetAsideDirectory.Key.of(log.id()), new Entry(log, CLOSED, clock));
         }
       } catch (IOException e) {
         LOG.warn("cannot read a log that was set aside path={}/{}", storage.describe(), name, e);
@@ -139,7 +148,7 @@ final class SetAsideLogs {
     }
     storage.rename(directory, log.directory());
     storage.syncDirectory(""); // before a checkpoint leaves out the log
-    entries.put(SetAsideDirectory.Key.of(log.id()), new Entry(log, closed));
+    entries.put(SetAsideDirectory.Key.of(log.id()), new Entry(log, closed, clock));
     String path = storage.describe() + "/" + log.directory();
     if (log.reason() == Reason.DELETED) {
       LOG.info("set the log of a deleted topic aside partition={} path={}", id, path);
@@ -189,7 +198,7 @@ final class SetAsideLogs {
       disk.failed(e);
       throw new LogStorageException("cannot create " + log.directory() + ": " + e.getMessage(), e);
     }
-    entries.put(SetAsideDirectory.Key.of(id), new Entry(log, CLOSED));
+    entries.put(SetAsideDirectory.Key.of(id), new Entry(log, CLOSED, clock));
     LOG.warn(
         "the log of a deleted topic counts as damaged until its directory is repaired partition={} path={}/{}",
         id,
@@ -304,13 +313,18 @@ final class SetAsideLogs {
     if (entry == null) {
       return;
     }
-    var kept = new SetAsideDirectory(entry.log.directory(), entry.log.note().withoutExpiry());
     try {
-      kept.note().write(storage, kept.directory(), true);
-      entries.put(SetAsideDirectory.Key.of(id), new Entry(kept, entry.closed));
+      replaceNote(entry, entry.log.note().withoutExpiry());
     } catch (IOException e) {
       throw new LogStorageException("cannot end the expiry of " + id + ": " + e.getMessage(), e);
     }
+  }
+
+  private Entry replaceNote(Entry entry, SetAsideNote note) throws IOException {
+    note.write(storage, entry.log.directory(), true);
+    Entry next = new Entry(new SetAsideDirectory(entry.log.directory(), note), entry.closed, clock);
+    entries.put(SetAsideDirectory.Key.of(next.log.id()), next);
+    return next;
   }
 
   List<SetAsideDirectory> all() {
@@ -329,8 +343,36 @@ final class SetAsideLogs {
   List<SetAsideLog> expiring() {
     return entries.values().stream()
         .filter(entry -> entry.log.note().expiry() != null)
-        .map(this::describe)
+        .map(entry -> describe(withCheckedDate(entry)))
         .toList();
+  }
+
+  /**
+   * Most logs are set aside right after a start, before the clock has been compared. If that clock
+   * turns out to have been behind, the log gets a later date, or it would expire early.
+   */
+  private Entry withCheckedDate(Entry entry) {
+    long latestMs = clock.latestMillis();
+    long nowMs = latestMs > clock.wallMillis() ? latestMs : clock.earliestMillis();
+    long sinceMs = nowMs - (monotonicMs(clock) - entry.sinceMonotonicMs);
+    if (sinceMs - entry.log.note().sinceMs() <= CLOCK_TOLERANCE_MS) {
+      return entry;
+    }
+    SetAsideNote note = entry.log.note().since(sinceMs);
+    synchronized (this) {
+      try {
+        if (entries.get(SetAsideDirectory.Key.of(entry.log.id())) == entry) {
+          return replaceNote(entry, note);
+        }
+      } catch (IOException e) { // The next listing tries again.
+        LOG.debug("cannot store the date of a log yet path={}", entry.log.directory(), e);
+      }
+    }
+    return new Entry(new SetAsideDirectory(entry.log.directory(), note), entry.closed, clock);
+  }
+
+  private static long monotonicMs(Clock clock) {
+    return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 
   private SetAsideLog describe(Entry entry) {

@@ -34,6 +34,10 @@ record SetAsideNote(
     this(listedAs, known, endOffset, sinceMs, null);
   }
 
+  SetAsideNote since(long otherMs) {
+    return new SetAsideNote(listedAs, known, endOffset, otherMs, expiry);
+  }
+
   SetAsideNote withoutExpiry() {
     return new SetAsideNote(listedAs, known, endOffset, sinceMs);
   }
