@@ -35,10 +35,23 @@ final class BatchFinder {
           found.accept(key, at);
         }
         at += RecordBatch.HEADER_SIZE;
-      } else if (buffer.getLong(at + MAGIC_AT) == 0) {
-        at += zerosFrom(bytes, at + MAGIC_AT) - 1;
+      } else {
+        at += skippable(buffer, at + MAGIC_AT);
       }
     }
+  }
+
+  /** How many bytes after this position cannot be the magic byte of a batch. */
+  private static int skippable(ByteBuffer buffer, int at) {
+    long word = buffer.getLong(at + 1);
+    if (word == 0) {
+      return zerosFrom(buffer.array(), at + 1);
+    }
+    int count = 0;
+    while (count < Long.BYTES && (byte) (word >>> (56 - 8 * count)) != RecordBatch.MAGIC) {
+      count++;
+    }
+    return count;
   }
 
   /** Most bytes of a journal and of padding are zeros. */
