@@ -112,6 +112,12 @@ public final class ErasureGate {
     return expiryOf(log, state) != null;
   }
 
+  /** Whether the log has records before the leader's start, which a loss may have moved there. */
+  static boolean mayHaveBeenSkipped(PartitionLog log, long leadersStart, PartitionImage state) {
+    return log.logStartOffset() < Math.min(leadersStart, log.logEndOffset())
+        && !trustsLeadersStart(log, state);
+  }
+
   /** The expiry of the records from an offset on, which the leader lacks. */
   static @Nullable Expiry expiryFrom(long offset, PartitionLog log, PartitionImage state) {
     boolean wereCommitted = Math.max(offset, log.logStartOffset()) < log.highWatermark();

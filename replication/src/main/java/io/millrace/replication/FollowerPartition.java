@@ -321,7 +321,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         giveUp(data);
         return;
       }
-      if (data.outOfRange()) {
+      if (data.outOfRange() || hasSkippedRecords(data)) {
         if (!restartAt(data.logStartOffset(), missesTombstones(data))) {
           return;
         }
@@ -355,6 +355,16 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     } finally {
       data.records().release();
     }
+  }
+
+  /**
+   * A leader asks its replicas before it skips lost records. A log that returns after a move or a
+   * restore was not asked, so it must not simply take the leader's start.
+   */
+  private boolean hasSkippedRecords(FetchedData data) {
+    return beingFilled
+        && !copiesFromStart
+        && ErasureGate.mayHaveBeenSkipped(log, data.logStartOffset(), state);
   }
 
   /** Whether the leader may have removed tombstones or markers for records that this log has. */
@@ -727,9 +737,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     // A leader calls a log outdated only after it has found that log's last epoch in its own log,
     // so it has had these records.
     boolean leaderHasRecords = isOnlyOutdated && log.latestEpoch() <= leaderEpoch;
-    long unaccounted =
-        ErasureGate.trustsLeadersStart(log, state) ? leadersLogStart : log.logStartOffset();
-    if (!leaderHasRecords && !mayRemoveFrom(unaccounted)) {
+    boolean wereSkipped = ErasureGate.mayHaveBeenSkipped(log, leadersLogStart, state);
+    if ((wereSkipped || !leaderHasRecords) && !mayRemoveFrom(wereSkipped ? 0 : leadersLogStart)) {
       return false;
     }
     LOG.info(

@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -41,8 +42,17 @@ final class Incident {
 
   /** Takes the steps, repairs the cluster, and checks all records against the model. */
   static void play(long seed, Consumer<Incident> steps) {
+    play(seed, false, steps);
+  }
+
+  /** The same, with an object store that works. The topic is then tiered. */
+  static void playWithStore(long seed, Consumer<Incident> steps) {
+    play(seed, true, steps);
+  }
+
+  private static void play(long seed, boolean hasStore, Consumer<Incident> steps) {
     SimulatedCluster cluster = new SimulatedCluster(seed, false);
-    ClusterLife life = new ClusterLife(cluster, false, false);
+    ClusterLife life = new ClusterLife(cluster, false, hasStore);
     cluster.tell(
         new RareStates(),
         () -> {
@@ -51,6 +61,7 @@ final class Incident {
           life.machines.forEach(Machine::startIfDown);
           incident.await(
               "all brokers serve", () -> life.machines.stream().allMatch(Machine::isServing));
+          life.storeOperator.ifPresent(StoreOperator::claim);
           steps.accept(incident);
           life.repair();
           life.finish();
@@ -58,13 +69,10 @@ final class Incident {
   }
 
   void create(int minInSync, Integer... replicas) {
-    var topic =
-        new CreateTopics.NewTopic(
-            TOPIC,
-            -1,
-            -1,
-            Map.of(0, List.of(replicas)),
-            Map.of("min.insync.replicas", "" + minInSync));
+    Map<String, String> configs =
+        new TreeMap<>(life.objects.isPresent() ? SimulatedStore.TOPIC_CONFIGS : Map.of());
+    configs.put("min.insync.replicas", "" + minInSync);
+    var topic = new CreateTopics.NewTopic(TOPIC, -1, -1, Map.of(0, List.of(replicas)), configs);
     ask(new CreateTopics(List.of(topic), false), () -> life.image().topics().topic(TOPIC) != null);
   }
 

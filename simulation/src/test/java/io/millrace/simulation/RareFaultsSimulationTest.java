@@ -73,6 +73,47 @@ class RareFaultsSimulationTest {
   }
 
   @Test
+  void deletionInTheStoreOfAnotherHistory_erasesNoRecordOfThisHistory() {
+    Seeds.oneIn(8)
+        .forEach(
+            seed ->
+                Incident.playWithStore(
+                    seed, RareFaultsSimulationTest::deleteInOneHistoryAndWriteInAnother));
+  }
+
+  private static void deleteInOneHistoryAndWriteInAnother(Incident incident) {
+    incident.create(1, 1, 2);
+    incident.write(25); // Both histories agree on the only upload.
+    incident.await("an upload", () -> incident.state().remote().hasRecords());
+    incident.pass(1);
+    Machine.Copy disk = incident.snapshot(1);
+    KvView metadata = incident.life.store();
+    incident.life.model.historiesPartAt(incident.life.model.moment());
+    while (incident.state().leaderEpoch()
+        < 5) { // so that the epochs do not tell the histories apart
+      int leader = incident.leader().role().leaderId();
+      incident.stop(leader);
+      incident.start(leader);
+      incident.await("both are in sync", () -> incident.state().isr().size() == 2);
+    }
+    incident.write(5);
+    incident.life.writers.deleteRecords(incident.leader(), 30);
+    incident.await("an empty manifest", () -> incident.state().remote().bytes() == 0);
+    incident.pass(1);
+    incident.restoreQuorumAndBroker(metadata, 1, disk);
+    incident.write(40);
+    incident.life.machine(2).release();
+    incident.await("the divergence", () -> incident.life.machine(2).run().hasDiverged());
+    incident.life.loseLeader();
+    incident.crash(1, 2);
+    incident.life.disasters.recoverAndCheckNames(incident.life.store(), false, Set.of(), Set.of());
+    incident.life.model.historiesAreMerged();
+    incident.life.repair();
+
+    assertThat(incident.state().remote().startOffset()).isEqualTo(30);
+  }
+
+  @Test
   void firstSegmentThatIsLostAfterAMoveBetweenDisks_isCopiedAgain() {
     play(
         incident -> {
@@ -138,12 +179,19 @@ class RareFaultsSimulationTest {
     play(
         incident -> {
           loseRecordsAfterAMove(incident);
-          var back = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2, 1));
-          incident.ask(
-              new AlterPartitionReassignments(List.of(back), true),
-              () -> incident.state().replicas().contains(1));
-          incident.start(1);
-          incident.await("both are in sync", () -> incident.state().isr().size() == 2);
+          moveBackToBroker1(incident);
+
+          assertThat(incident.life.machine(1).node.setAsideLogs()).hasSize(1);
+        });
+  }
+
+  @Test
+  void movedLog_isKept_ifItOverlapsASuccessorThatSkippedItsFirstSegment() {
+    play(
+        incident -> {
+          skipFirstSegmentAfterAMove(incident);
+          moveBackToBroker1(incident);
+
           assertThat(incident.life.machine(1).node.setAsideLogs()).hasSize(1);
         });
   }
@@ -180,15 +228,8 @@ class RareFaultsSimulationTest {
   void movedLog_isKept_ifItsSuccessorStartsAfterAMissingSegment() {
     play(
         incident -> {
-          incident.create(1, 1);
-          incident.write(100); // more than one segment
-          moveToBroker2(incident);
-          incident.crash(1);
-          incident.stop(2);
-          incident.removeFirstSegment(2);
-          incident.start(2);
-          incident.pass(3);
-          assertThat(incident.leader().log().logStartOffset()).isPositive();
+          skipFirstSegmentAfterAMove(incident);
+
           incident.start(1);
           incident.await(
               "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
@@ -219,6 +260,28 @@ class RareFaultsSimulationTest {
     incident.life.cluster.askUnless(
         () -> incident.state().leader() == 2, new AlterPartitionReassignments(List.of(move), true));
     incident.await("the move", () -> incident.state().replicas().equals(List.of(2)));
+  }
+
+  private static void moveBackToBroker1(Incident incident) {
+    var back = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(2, 1));
+    incident.ask(
+        new AlterPartitionReassignments(List.of(back), true),
+        () -> incident.state().replicas().contains(1));
+    incident.start(1);
+    incident.await("both are in sync", () -> incident.state().isr().size() == 2);
+  }
+
+  /** Broker 1 is then down, and has the last copy of that segment. */
+  private static void skipFirstSegmentAfterAMove(Incident incident) {
+    incident.create(1, 1);
+    incident.write(100); // more than one segment
+    moveToBroker2(incident);
+    incident.crash(1);
+    incident.stop(2);
+    incident.removeFirstSegment(2);
+    incident.start(2);
+    incident.pass(3);
+    assertThat(incident.leader().log().logStartOffset()).isPositive();
   }
 
   /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */

@@ -226,5 +226,11 @@ final class StoreOperator {
       }
       return answer.join();
     }
+
+    @Override
+    public void await(CompletableFuture<Void> work) throws IOException {
+      cluster.time().runUntil("a replica ends its work", work::isDone, 30 * SECOND);
+      ClusterMetadata.super.await(work);
+    }
   }
 }

@@ -117,8 +117,11 @@ final class Writers {
   }
 
   private void deleteRecords(ReplicatedPartition leader) {
+    deleteRecords(leader, random.nextLong(leader.log().highWatermark() + 1));
+  }
+
+  void deleteRecords(ReplicatedPartition leader, long end) {
     Place place = placeOf(leader);
-    long end = random.nextLong(leader.log().highWatermark() + 1);
     int sent = count;
     cluster.note("delete the records of " + leader.id().directoryName() + " before " + end);
     model.askedToDeleteBefore(

@@ -1,10 +1,12 @@
 package io.millrace.server.storage;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Reads and changes the cluster's metadata. */
@@ -14,6 +16,12 @@ public interface ClusterMetadata {
 
   /** Sends a request to the controller, and waits until {@link #image} includes the change. */
   <R extends ControllerResponse> R send(ControllerRequest<R> request) throws IOException;
+
+  /** Waits for work that a replica does on its own loops. */
+  @Internal
+  default void await(CompletableFuture<Void> work) throws IOException {
+    Blocking.await(work);
+  }
 
   static ClusterMetadata of(MetadataClient client) {
     return new ClusterMetadata() {

@@ -104,6 +104,9 @@ final class ManifestRepair {
       return true;
     }
     if (!options.dryRun()) {
+      if (!options.acceptLoss() && !keepUncomparedRecords(replica, recorded, manifest.pointer())) {
+        return true;
+      }
       if (found.isDraft()) {
         holdIfAnythingIsLost(found);
         Blocking.await(objects.putManifest(manifest));
@@ -131,6 +134,30 @@ final class ManifestRepair {
             + manifest.endOffset()
             + ".");
     return true;
+  }
+
+  /**
+   * A manifest without records cannot be compared with the log. Its start may then be from another
+   * history, so the records before that start are set aside before they count as deleted.
+   *
+   * @return false if that has failed
+   */
+  private boolean keepUncomparedRecords(
+      ReplicatedPartition replica, RemoteLog recorded, RemoteLog found) {
+    PartitionLog log = replica.log();
+    long from = Math.max(log.logStartOffset(), recorded.nextOffset());
+    if (found.hasRecords() || from >= Math.min(found.startOffset(), log.logEndOffset())) {
+      return true;
+    }
+    try {
+      store.metadata().await(log.setAsideFrom(from, null, () -> true));
+      return true;
+    } catch (IOException e) {
+      problems.add(
+          "Partition %s cannot set aside its records before offset %s, where the store's manifest starts: %s. To continue without these records, add --accept-loss."
+              .formatted(LedPartitions.nameOf(replica), found.startOffset(), e.getMessage()));
+      return false;
+    }
   }
 
   private RemoteLog recordedOf(ReplicatedPartition replica) {
