@@ -304,6 +304,12 @@ public enum Check {
       "Broker {node} refuses all their requests for {topic} in these partitions.",
       "Restart the client. If it uses librdkafka, upgrade that library too.",
       ""),
+  SMALL_BATCHES(
+      Severity.NOTICE,
+      "producers whose batches are too small for the relay",
+      "Writes to {topic} wait for the object store, so these producers cannot send any faster, and their records are delayed.",
+      "In the producers, set batch.size=1000000, linger.ms=100 and max.request.size=4000000. Or turn remote.relay.enable off.",
+      ""),
   TRANSACTION_HANGING(
       Severity.WARNING,
       "hanging transactions",

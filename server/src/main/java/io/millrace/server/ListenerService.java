@@ -11,6 +11,7 @@ import io.millrace.server.config.Endpoint;
 import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.measure.MeteredRequests;
 import io.millrace.server.measure.RackMeter;
+import io.millrace.server.measure.SmallBatches;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
@@ -116,7 +117,8 @@ final class ListenerService implements NodeService {
       outermost = extension.intercept(outermost);
     }
     RackMeter racks = context.parts().find(RackMeter.class).orElse(null);
-    processor.set(new MeteredRequests(outermost, context.metrics(), image, racks));
+    SmallBatches batches = context.parts().find(SmallBatches.class).orElse(null);
+    processor.set(new MeteredRequests(outermost, context.metrics(), image, racks, batches));
   }
 
   /** Closes the network before the logs, which responses in flight still use. */

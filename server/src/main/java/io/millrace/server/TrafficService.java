@@ -7,17 +7,26 @@ import io.millrace.protocol.message.DescribeRackTrafficResponse;
 import io.millrace.server.handler.Route;
 import io.millrace.server.measure.RackMeter;
 import io.millrace.server.measure.RackRates;
+import io.millrace.server.measure.SmallBatches;
 import io.millrace.server.network.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Measures the traffic between racks. A broker without a rack measures nothing. */
+/**
+ * Measures the traffic between racks, if the broker has one, and watches the producers of relayed
+ * topics.
+ */
 record TrafficService(NodeContext context, BrokerRuntime broker, Supplier<MetadataImage> image)
     implements NodeService {
 
   @Override
   public void start() {
+    var batches =
+        new SmallBatches(context.nodeId(), image, broker.settings()::isRelayed, context.clock());
+    context.parts().add(SmallBatches.class, batches);
+    context.health().add("the batches of producers", batches::report);
+
     Supplier<DescribeRackTrafficResponse> answer =
         context
             .config()

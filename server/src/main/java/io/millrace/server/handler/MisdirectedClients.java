@@ -17,6 +17,7 @@ import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.millrace.server.network.ClientNames;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -46,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 public final class MisdirectedClients {
   static final int MAX_CLIENTS = 256;
   static final int MAX_PARTITIONS_PER_CLIENT = 32;
-  private static final int MAX_CLIENT_ID_LENGTH = 100;
 
   // Refusals are counted at most once a second, so that a burst after an election counts as one.
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -290,11 +290,9 @@ public final class MisdirectedClients {
   private Finding finding(Client client, String remote, Partition partition, Refusals refusals) {
     return Check.CLIENT_MISDIRECTED.found(
         Subject.ofReplica(nodeId, QueueView.topicOf(partition.topic())),
-        "Client '%s' at %s has used %s-%s on broker %s for %s s, but another broker leads it"
+        "%s has used %s-%s on broker %s for %s s, but another broker leads it"
             .formatted(
-                // A client chooses its id, which ends up in terminals, logs and web pages.
-                client.id().replaceAll("[^\\w .:@/+=-]", "?"),
-                remote.substring(remote.indexOf('/') + 1), // without the host name, if any
+                ClientNames.of(client.id(), remote),
                 partition.topic(),
                 partition.index(),
                 nodeId,
@@ -328,6 +326,6 @@ public final class MisdirectedClients {
     return new Client(
         byConnection ? context.peer() : null,
         context.identity().address(),
-        id.substring(0, Math.min(id.length(), MAX_CLIENT_ID_LENGTH)));
+        id.substring(0, Math.min(id.length(), ClientNames.MAX_ID_LENGTH)));
   }
 }

@@ -37,13 +37,14 @@ public final class MeteredRequests implements RequestProcessor {
   private final ServerMetrics metrics;
   private final TopicTraffic topics;
   private final @Nullable RackMeter racks;
+  private final @Nullable SmallBatches batches;
 
   /** The batches of one partition, measured before the handler releases them. */
   private record Sent(int bytes, int records, boolean isCompressed) {}
 
   public MeteredRequests(
       RequestProcessor next, ServerMetrics metrics, Supplier<MetadataImage> image) {
-    this(next, metrics, image, null);
+    this(next, metrics, image, null, null);
   }
 
   /**
@@ -54,7 +55,9 @@ public final class MeteredRequests implements RequestProcessor {
       RequestProcessor next,
       ServerMetrics metrics,
       Supplier<MetadataImage> image,
-      @Nullable RackMeter racks) {
+      @Nullable RackMeter racks,
+      @Nullable SmallBatches batches) {
+    this.batches = batches;
     this.next = next;
     this.racks = racks;
     this.metrics = metrics;
@@ -77,8 +80,16 @@ public final class MeteredRequests implements RequestProcessor {
   public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
     if (request instanceof ProduceRequest produce) {
       List<Sent> sent = measure(produce);
+      BatchWatch watch = batches == null ? null : batches.arrived(context, produce);
+      long arrivedNanos = watch == null ? 0 : watch.now();
       return next.process(context, request)
-          .thenApply(reply -> count(context, reply, produced(produce, sent, reply)));
+          .thenApply(
+              reply -> {
+                if (watch != null) {
+                  watch.answered(arrivedNanos);
+                }
+                return count(context, reply, produced(produce, sent, reply));
+              });
     }
     boolean byConsumer =
         !ApiMetrics.isByFollower(request) && !ConsoleRequests.isFromConsole(context);
