@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       its share of the bytes.
  *   <li>Brokers exchange replicas until none has much more bytes than another.
  *   <li>Preferred leaders are distributed by changing the order of replicas, which copies nothing.
+ *       No rack loses its last leader of a topic to a rack that has one.
  * </ol>
  *
  * <p>Except for the first step, only brokers with {@link Host.Use#FILL} get anything. The others
@@ -209,6 +210,8 @@ public final class BalancePlanner {
   /** The smallest first. */
   private final List<Planned> partitions = new ArrayList<>();
 
+  private final RackLeaders rackLeaders = new RackLeaders();
+
   private boolean hasMoved;
   private long changesLeft;
 
@@ -324,7 +327,12 @@ public final class BalancePlanner {
     Load leader = loads.get(one.brokers.get(0));
     if (leader != null) {
       leader.leaders += sign;
+      rackLeaders.add(one.before.topic(), leader.rack, sign);
     }
+  }
+
+  private boolean mayLead(Planned one, int broker) {
+    return rackLeaders.staysSpread(one.before.topic(), rack(one.brokers.get(0)), rack(broker));
   }
 
   private void reorder(Planned one, List<Integer> brokers) {
@@ -452,9 +460,10 @@ public final class BalancePlanner {
 
   /** Otherwise one broker could inherit all leaders of the emptied one. */
   private void preferLeastLoaded(Planned one) {
+    List<Integer> candidates = one.brokers.stream().filter(id -> mayLead(one, id)).toList();
     countLeader(one, -1);
     int best = one.brokers.get(0);
-    for (int id : one.brokers) {
+    for (int id : candidates) {
       Load load = loads.get(id);
       Load least = loads.get(best);
       if (load != null
@@ -796,7 +805,8 @@ public final class BalancePlanner {
       if (other != null
           && (isCopied ? other.host.takesReplicas() : isFilled(other))
           && leader.leaders - other.leaders >= 2
-          && (successor == null || other.leaders < successor.leaders)) {
+          && (successor == null || other.leaders < successor.leaders)
+          && mayLead(one, id)) {
         successor = other;
       }
     }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The step of {@link BalancePlanner} that gives busy partitions other preferred leaders, among
  * their in-sync replicas. Every broker that gets a partition ends with less traffic than the broker
- * that is relieved had, so a hot partition is not passed around.
+ * that is relieved had, so a hot partition is not passed around. {@link RackTraffic} limits the
+ * moves between racks.
  *
  * <p>The search looks at no more than {@link #BASE_LOOKS} partitions, plus {@link
  * #LOOKS_PER_PARTITION} for each partition with traffic.
@@ -51,6 +53,7 @@ final class TrafficStep {
 
   private static final class Broker {
     final int id;
+    final String rack;
 
     /** The partitions that the broker leads or could lead, the busiest first. */
     final List<Leadership> candidates = new ArrayList<>();
@@ -60,8 +63,9 @@ final class TrafficStep {
     long pinnedTraffic;
     @Nullable Planned hottest;
 
-    Broker(int id) {
+    Broker(int id, String rack) {
       this.id = id;
+      this.rack = rack;
     }
   }
 
@@ -78,12 +82,6 @@ final class TrafficStep {
       this.leader = leader;
       this.options = options;
     }
-
-    void giveTo(Broker next) {
-      leader.traffic -= partition.traffic();
-      leader = next;
-      leader.traffic += partition.traffic();
-    }
   }
 
   private record Undo(Leadership leadership, Broker formerLeader) {}
@@ -95,6 +93,7 @@ final class TrafficStep {
   private final Map<Integer, Broker> brokers = new TreeMap<>();
   private final List<Leadership> leaderships = new ArrayList<>();
   private final Deque<Undo> changes = new ArrayDeque<>();
+  private final RackTraffic racks;
   private final double average;
   private final double minGain;
   private final ToIntFunction<Replicas> leaders;
@@ -112,7 +111,7 @@ final class TrafficStep {
     this.planner = planner;
     planner
         .open(Comparator.comparingInt(Load::id))
-        .forEach(load -> brokers.put(load.id(), new Broker(load.id())));
+        .forEach(load -> brokers.put(load.id(), new Broker(load.id(), load.rack)));
     List<Planned> used =
         planner.partitions().stream()
             .filter(one -> one.traffic() > 0 && leaderOf(one) != null)
@@ -124,6 +123,18 @@ final class TrafficStep {
     for (Planned one : used) {
       add(one, one.traffic() >= total / used.size() * NEGLIGIBLE);
     }
+    racks = new RackTraffic(planner.partitions(), partitionsByRack());
+  }
+
+  private Map<String, List<Planned>> partitionsByRack() {
+    Map<String, List<Planned>> byRack = new HashMap<>();
+    for (Planned one : planner.partitions()) {
+      Broker leader = leaderOf(one);
+      if (leader != null) {
+        byRack.computeIfAbsent(leader.rack, first -> new ArrayList<>()).add(one);
+      }
+    }
+    return byRack;
   }
 
   /** The preferred leader, or else the replica that stands in for it. */
@@ -253,12 +264,12 @@ final class TrafficStep {
   private void place(Leadership one, long limit, int depth) {
     Broker from = one.leader;
     List<Broker> others = new ArrayList<>(one.options);
-    others.remove(from);
+    others.removeIf(to -> to == from || !racks.allows(one.partition, from.rack, to.rack));
     others.sort(BY_TRAFFIC);
     int mark = changes.size();
     for (Broker to : others) {
       changes.push(new Undo(one, from));
-      one.giveTo(to);
+      give(one, to);
       if (depth > 0) {
         shed(to, limit, depth - 1);
       }
@@ -272,8 +283,15 @@ final class TrafficStep {
   private void undoTo(int size) {
     while (changes.size() > size) {
       Undo undo = changes.pop();
-      undo.leadership().giveTo(undo.formerLeader());
+      give(undo.leadership(), undo.formerLeader());
     }
+  }
+
+  private void give(Leadership one, Broker next) {
+    racks.moved(one.partition, one.leader.rack, next.rack);
+    one.leader.traffic -= one.partition.traffic();
+    one.leader = next;
+    next.traffic += one.partition.traffic();
   }
 
   private Stall explain(Broker broker) {
@@ -288,16 +306,33 @@ final class TrafficStep {
           hottest.before.topic(),
           busy + ", and partition " + name + " alone causes " + percent + "% of that");
     }
-    return broker.pinnedTraffic > average
-        ? new Stall(
-            Cause.PINNED_LEADERS,
-            broker.id,
-            busy + ", and an operator has placed its busy partitions")
-        : new Stall(
-            Cause.NO_OTHER_LEADER,
-            broker.id,
-            busy
-                + ", and no other in-sync replica can lead its partitions without becoming as busy");
+    if (broker.pinnedTraffic > average) {
+      return new Stall(
+          Cause.PINNED_LEADERS,
+          broker.id,
+          busy + ", and an operator has placed its busy partitions");
+    }
+    String why =
+        isHeldByRack(broker)
+            ? "its leaders stay in rack "
+                + broker.rack
+                + ", because their traffic may come from rack-aware producers"
+            : "no other in-sync replica can lead its partitions without becoming as busy";
+    return new Stall(Cause.NO_OTHER_LEADER, broker.id, busy + ", and " + why);
+  }
+
+  /** Whether only the racks keep one of the broker's partitions from a broker that has room. */
+  private boolean isHeldByRack(Broker broker) {
+    for (Leadership one : broker.candidates) {
+      for (Broker to : one.options) {
+        if (one.leader == broker
+            && to.traffic + one.partition.traffic() < broker.traffic
+            && !racks.allows(one.partition, broker.rack, to.rack)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private String multiple(long traffic) {

@@ -52,8 +52,21 @@ class BalancingGoalsTest {
         .isLessThanOrEqualTo(1.15);
   }
 
-  private static double trafficRatio(SplittableRandom random) {
-    var cluster = skewed(random.nextInt(8, 19), random);
+  /** The optimum ignores that some leaders must stay in their racks. */
+  @Test
+  void busiestBrokerInRacks_isCloseToTheBestPossibleOnAverage() {
+    var ratios =
+        IntStream.range(0, CASES)
+            .mapToObj(SplittableRandom::new)
+            .mapToDouble(random -> trafficRatio(random, "a", "b", "c", "a", "b", "c"))
+            .summaryStatistics();
+    LOG.info("busiest broker in racks to the optimum: {}", ratios);
+
+    assertThat(ratios.getAverage()).isLessThanOrEqualTo(1.15);
+  }
+
+  private static double trafficRatio(SplittableRandom random, String... racks) {
+    var cluster = skewed(random.nextInt(8, 19), random, racks);
     cluster.settle();
     List<PartitionImage> busiestFirst =
         cluster.topic().partitions().stream()
@@ -64,8 +77,8 @@ class BalancingGoalsTest {
   }
 
   /** The partitions of one broker have three times the traffic of the others, on average. */
-  private static LoadedCluster skewed(int partitions, SplittableRandom random) {
-    var cluster = LoadedCluster.ofBrokers(6).place(partitions, 3, random);
+  private static LoadedCluster skewed(int partitions, SplittableRandom random, String... racks) {
+    var cluster = LoadedCluster.ofBrokers(6).inRacks(racks).place(partitions, 3, random);
     for (PartitionImage state : cluster.topic().partitions()) {
       cluster.traffic.set(
           state.partition(), random.nextLong(MB, 10 * MB) * (state.leader() == 0 ? 3 : 1));
