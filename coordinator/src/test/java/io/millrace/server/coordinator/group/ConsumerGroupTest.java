@@ -72,6 +72,23 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void partitions_followTheirReplicasToAnotherRack() {
+    fixture.image = Images.placed(fixture.image, ORDERS, "orders", 1, 2, 1, 2, 1, 2);
+    fixture.beat(first("a").rackId("rack-1").build());
+    fixture.beat(first("b").rackId("rack-2").build());
+    PartitionSet kept = Objects.requireNonNull(assigned(fixture.beat("a", 1, null)));
+    fixture.beat("a", 1, kept);
+
+    fixture.image = Images.placed(fixture.image, ORDERS, "orders", 2, 1, 1, 2, 1, 2);
+    fixture.loop.advanceMillis(1_000);
+    PartitionSet rest = Objects.requireNonNull(assigned(fixture.beat("a", 2, kept)));
+    PartitionSet moved = Objects.requireNonNull(assigned(fixture.beat("a", 2, rest)));
+
+    assertThat(kept.of(ORDERS)).containsExactly(0, 2, 4);
+    assertThat(moved.of(ORDERS)).containsExactly(1, 2, 4);
+  }
+
+  @Test
   void revokedPartition_isFreeWithTheNextEpoch() {
     fixture.beat(first("a").build());
     fixture.beat(first("b").build());

@@ -20,6 +20,14 @@ public record GroupSpec(SortedMap<String, Member> members, SortedMap<Uuid, Topic
     topics = new TreeMap<>(topics);
   }
 
+  /** The racks that have a replica of the partition. */
+  Set<String> racksOf(Partition partition) {
+    Topic topic = topics.get(partition.topic());
+    return topic == null || partition.index() >= topic.racks().size()
+        ? Set.of()
+        : topic.racks().get(partition.index());
+  }
+
   /**
    * @param instanceId null for a dynamic member
    * @param subscribed the subscribed topics that exist
@@ -42,10 +50,6 @@ public record GroupSpec(SortedMap<String, Member> members, SortedMap<Uuid, Topic
   public record Topic(int partitions, List<Set<String>> racks) {
     public Topic {
       racks = List.copyOf(racks);
-    }
-
-    boolean isNear(int partition, @Nullable String rack) {
-      return rack != null && partition < racks.size() && racks.get(partition).contains(rack);
     }
   }
 

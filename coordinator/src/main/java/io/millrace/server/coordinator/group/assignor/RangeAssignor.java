@@ -4,11 +4,16 @@ import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Member;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Topic;
+import io.millrace.server.coordinator.group.assignor.Locality.Bundle;
+import io.millrace.server.coordinator.group.assignor.Locality.Shares;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +25,9 @@ import java.util.TreeSet;
  *
  * <p>Members are sorted by instance id, if they have one, and by member id, so the result depends
  * only on the members. Therefore many partitions move when a member joins or leaves.
+ *
+ * <p>If the ranges can be improved for the members' racks, {@link Locality} moves partitions with
+ * the same number together, and the ranges are no longer contiguous.
  */
 final class RangeAssignor implements Assignor {
 
@@ -53,7 +61,47 @@ final class RangeAssignor implements Assignor {
         }
       }
     }
+    Locality locality = new Locality(group);
+    if (locality.matters()) {
+      preferLocal(group, locality, assigned);
+    }
     return assigned;
+  }
+
+  private static void preferLocal(
+      GroupSpec group, Locality locality, Map<String, SortedSet<Partition>> assigned) {
+    record Shape(Audience audience, int partitions) {}
+    Map<Uuid, Audience> audiences = Audience.byTopic(group, inOrder(group));
+    Map<Shape, List<Uuid>> copartitioned = new LinkedHashMap<>();
+    group
+        .topics()
+        .forEach(
+            (id, topic) -> {
+              Audience audience = audiences.get(id);
+              if (audience != null) {
+                copartitioned
+                    .computeIfAbsent(
+                        new Shape(audience, topic.partitions()), first -> new ArrayList<>())
+                    .add(id);
+              }
+            });
+    Map<Partition, String> holders = new HashMap<>();
+    assigned.forEach((id, partitions) -> partitions.forEach(one -> holders.put(one, id)));
+
+    // With equal subscriptions, the first members have the larger share of every topic, so no other
+    // choice is less even. Otherwise a larger share could go to a member that is busy elsewhere.
+    Shares shares = Set.copyOf(audiences.values()).size() == 1 ? Shares.EXCHANGEABLE : Shares.FIXED;
+    copartitioned.forEach(
+        (shape, topics) -> {
+          List<Bundle> bundles = new ArrayList<>();
+          for (int i = 0; i < shape.partitions; i++) {
+            int index = i;
+            List<Partition> together = topics.stream().map(id -> new Partition(id, index)).toList();
+            String holder = Objects.requireNonNull(holders.get(together.get(0)));
+            bundles.add(new Bundle(together, shape.audience, holder));
+          }
+          locality.improve(bundles, shares, assigned);
+        });
   }
 
   private static List<String> inOrder(GroupSpec group) {

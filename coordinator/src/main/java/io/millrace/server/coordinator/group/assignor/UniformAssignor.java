@@ -5,6 +5,8 @@ import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Member;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Topic;
+import io.millrace.server.coordinator.group.assignor.Locality.Bundle;
+import io.millrace.server.coordinator.group.assignor.Locality.Shares;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,13 +22,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances the number of partitions per member, and moves as few partitions as possible. If there
- * is a choice, it prefers a member in the rack of one of the partition's replicas.
+ * Balances the number of partitions per member, and moves as few partitions as possible.
  *
  * <p>First, every partition stays with its owner, if that is still subscribed. Then the free
  * partitions are assigned to the subscribers with the fewest partitions. Finally, partitions move
  * along chains of members, from a member to one with at least two partitions fewer, until there is
- * no such chain. So a partition moves only if that improves the balance.
+ * no such chain. So a partition moves only if that improves the balance, or if {@link Locality}
+ * then brings partitions closer to their members.
  */
 final class UniformAssignor implements Assignor {
 
@@ -36,7 +39,21 @@ final class UniformAssignor implements Assignor {
 
   @Override
   public Map<String, SortedSet<Partition>> assign(GroupSpec group) {
-    return new Balance(group).run();
+    Map<String, SortedSet<Partition>> assigned = new Balance(group).run();
+    Locality locality = new Locality(group);
+    if (locality.matters()) {
+      Map<Uuid, Audience> audiences = Audience.byTopic(group, group.members().keySet());
+      List<Bundle> bundles = new ArrayList<>();
+      assigned.forEach(
+          (id, partitions) -> {
+            for (Partition one : partitions) {
+              Audience audience = Objects.requireNonNull(audiences.get(one.topic()));
+              bundles.add(new Bundle(List.of(one), audience, id));
+            }
+          });
+      locality.improve(bundles, Shares.EXCHANGEABLE, assigned);
+    }
+    return assigned;
   }
 
   /** A member and the partitions that it has so far. */
@@ -49,9 +66,6 @@ final class UniformAssignor implements Assignor {
     final int order;
     final Peers peers;
     final NavigableSet<Partition> partitions = new TreeSet<>();
-
-    /** Where the search for a partition that is better placed in another rack continues. */
-    final Map<TopicInRack, Integer> searchedUpTo = new HashMap<>();
 
     Owner(int order, Peers peers) {
       this.order = order;
@@ -68,19 +82,10 @@ final class UniformAssignor implements Assignor {
     }
   }
 
-  /** Members with the same topics and rack. Only the emptiest one competes for a partition. */
+  /** Members with the same topics. Only the emptiest one competes for a partition. */
   private static final class Peers {
-    final @Nullable String rack;
     final NavigableSet<Owner> byLoad = new TreeSet<>(Owner.EMPTIEST_FIRST);
-
-    Peers(@Nullable String rack) {
-      this.rack = rack;
-    }
   }
-
-  private record Interest(Set<Uuid> topics, @Nullable String rack) {}
-
-  private record TopicInRack(Uuid topic, String rack) {}
 
   /** A member in a chain, and the topic of which it takes a partition from the one before. */
   private record Step(Owner member, Uuid topic, @Nullable Step before) {}
@@ -92,7 +97,7 @@ final class UniformAssignor implements Assignor {
   /** The state of one computation. */
   private static final class Balance {
     private final GroupSpec group;
-    private final Map<Interest, Peers> peers = new HashMap<>();
+    private final Map<Set<Uuid>, Peers> peers = new HashMap<>();
     private final Map<Uuid, List<Peers>> subscribers = new HashMap<>();
 
     /** The members that may still be part of a chain. */
@@ -116,10 +121,7 @@ final class UniformAssignor implements Assignor {
     /** Adds a member with those of its partitions that it may keep. */
     private Owner add(Member member, Set<Partition> kept) {
       Owner owner =
-          new Owner(
-              unsettled.size(),
-              peers.computeIfAbsent(
-                  new Interest(member.subscribed(), member.rack()), this::subscribe));
+          new Owner(unsettled.size(), peers.computeIfAbsent(member.subscribed(), this::subscribe));
       for (Partition partition : member.owned()) {
         Topic topic = group.topics().get(partition.topic());
         boolean exists =
@@ -132,9 +134,9 @@ final class UniformAssignor implements Assignor {
       return owner;
     }
 
-    private Peers subscribe(Interest interest) {
-      Peers added = new Peers(interest.rack);
-      for (Uuid topic : interest.topics) {
+    private Peers subscribe(Set<Uuid> topics) {
+      Peers added = new Peers();
+      for (Uuid topic : topics) {
         subscribers.computeIfAbsent(topic, key -> new ArrayList<>()).add(added);
       }
       return added;
@@ -147,25 +149,16 @@ final class UniformAssignor implements Assignor {
       for (int i = 0; i < partitions; i++) {
         Partition partition = new Partition(topic, i);
         if (!kept.contains(partition)) {
-          Comparator<Owner> preference =
-              Comparator.comparingInt(Owner::load)
-                  .thenComparing(owner -> !isNear(partition, owner))
-                  .thenComparingInt(owner -> owner.order);
-          give(bestSubscriber(topic, preference), partition);
+          give(emptiestSubscriber(topic), partition);
         }
       }
     }
 
-    private Owner bestSubscriber(Uuid topic, Comparator<Owner> preference) {
+    private Owner emptiestSubscriber(Uuid topic) {
       return subscribers.getOrDefault(topic, List.of()).stream()
           .map(alike -> alike.byLoad.first())
-          .min(preference)
+          .min(Owner.EMPTIEST_FIRST)
           .orElseThrow(() -> new BrokenInvariantException("no member subscribes to " + topic));
-    }
-
-    private boolean isNear(Partition partition, Owner owner) {
-      Topic topic = group.topics().get(partition.topic());
-      return topic != null && topic.isNear(partition.index(), owner.peers.rack);
     }
 
     /**
@@ -181,7 +174,7 @@ final class UniformAssignor implements Assignor {
         Partition first = step.member.load() == 0 ? null : step.member.partitions.first();
         for (Partition one = first; one != null; one = step.member.after(one.topic())) {
           if (searched.add(one.topic())) {
-            Owner emptiest = bestSubscriber(one.topic(), Owner.EMPTIEST_FIRST);
+            Owner emptiest = emptiestSubscriber(one.topic());
             if (fullest.load() - emptiest.load() >= 2) {
               moveAlong(new Step(emptiest, one.topic(), step));
               return;
@@ -207,7 +200,8 @@ final class UniformAssignor implements Assignor {
     private void moveAlong(Step last) {
       for (Step step = last; step.before != null; step = step.before) {
         Owner from = step.before.member;
-        Partition moved = choose(from, step.member, step.topic);
+        // The last one, so that the first ones stay.
+        Partition moved = from.partitions.headSet(endOf(step.topic)).last();
         unrank(from);
         from.partitions.remove(moved);
         rank(from);
@@ -215,29 +209,10 @@ final class UniformAssignor implements Assignor {
       }
     }
 
-    /**
-     * The partition to move: preferably one that is in the new owner's rack but not in the old
-     * owner's.
-     */
-    private Partition choose(Owner from, Owner to, Uuid topic) {
-      if (to.peers.rack != null) {
-        TopicInRack search = new TopicInRack(topic, to.peers.rack);
-        Partition start = new Partition(topic, from.searchedUpTo.getOrDefault(search, 0));
-        for (Partition partition : from.partitions.subSet(start, endOf(topic))) {
-          if (isNear(partition, to) && !isNear(partition, from)) {
-            from.searchedUpTo.put(search, partition.index());
-            return partition;
-          }
-        }
-        from.searchedUpTo.put(search, Integer.MAX_VALUE);
-      }
-      return from.partitions.headSet(endOf(topic)).last(); // so that the first ones stay
-    }
-
     private void give(Owner owner, Partition partition) {
       unrank(owner);
       owner.partitions.add(partition);
-      owner.searchedUpTo.clear();
+
       rank(owner);
     }
 
