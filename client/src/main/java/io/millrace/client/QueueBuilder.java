@@ -14,6 +14,7 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
   private final Deserializer<V> values;
   private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
   private String groupId;
+  private String clientRack = "";
   private int concurrency = 1;
   private int prefetch;
   private Duration maxRenewal = Duration.ofHours(1);
@@ -39,16 +40,25 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
 
   @Override
   boolean applyOwn(String key, PropertyText value) {
-    if (!key.equals("group.id")) {
-      return false;
+    switch (key) {
+      case "group.id" -> groupId = value.text();
+      case "client.rack" -> clientRack = value.text().strip();
+      default -> {
+        return false;
+      }
     }
-    groupId = value.text();
     return true;
   }
 
   /** The share group. Each group gets every message of the topic. Default: the topic's name. */
   public QueueBuilder<K, V> groupId(String id) {
     groupId = id;
+    return this;
+  }
+
+  /** The rack of this client. The group prefers to give it partitions that are led in that rack. */
+  public QueueBuilder<K, V> clientRack(String rack) {
+    clientRack = rack;
     return this;
   }
 
@@ -86,7 +96,8 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
    * @throws IllegalArgumentException if one is invalid
    */
   public QueueConfig config() {
-    return new QueueConfig(clientConfig(), topic, groupId, concurrency, prefetch, maxRenewal);
+    return new QueueConfig(
+        clientConfig(), topic, groupId, concurrency, prefetch, maxRenewal, clientRack);
   }
 
   /**

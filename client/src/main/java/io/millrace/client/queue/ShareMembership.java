@@ -85,9 +85,10 @@ final class ShareMembership {
   }
 
   private CompletableFuture<ResponseMessage> send(int memberEpoch, @Nullable List<String> topics) {
+    String rack = topics == null || config.clientRack().isBlank() ? null : config.clientRack();
     return coordinators.send(
         config.groupId(),
-        new ShareGroupHeartbeatRequest(config.groupId(), memberId, memberEpoch, null, topics),
+        new ShareGroupHeartbeatRequest(config.groupId(), memberId, memberEpoch, rack, topics),
         Short.MAX_VALUE,
         config.client().requestTimeout().toNanos());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Deserializer;
 import io.millrace.client.Deserializers;
+import io.millrace.client.GroupMember;
 import io.millrace.client.NewTopic;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.OutageException;
@@ -88,6 +89,22 @@ class QueueOnNodeTest {
     }
     worker.interrupt();
     worker.join();
+  }
+
+  @Test
+  void receiver_tellsItsRackToTheGroup() {
+    run("queue send racked job");
+    List<GroupMember> members = new CopyOnWriteArrayList<>();
+    Queue<String, String> queue =
+        builder("racked").properties(Map.of("client.rack", "east")).build();
+
+    queue.receive(
+        message -> {
+          members.addAll(get(node.admin().describeGroup("racked")).members());
+          queue.stop();
+        });
+
+    assertThat(members).extracting(GroupMember::rack).containsExactly("east");
   }
 
   @Test

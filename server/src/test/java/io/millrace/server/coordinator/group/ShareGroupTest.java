@@ -97,6 +97,39 @@ class ShareGroupTest {
   }
 
   @Test
+  void memberWithARack_followsTheLeadersInIt() {
+    moveLeaders(1, 1, 2, 2, 2, 2);
+    join("b", "orders");
+    join("c", "orders");
+    var joined = send(new ShareGroupHeartbeatRequest(GROUP, "a", 0, "rack-2", List.of("orders")));
+
+    moveLeaders(2, 2, 2, 2, 1, 1);
+    var moved = beat("a", joined.memberEpoch());
+
+    assertThat(numbers(joined)).containsExactlyInAnyOrder(2, 3, 4, 5);
+    assertThat(numbers(moved)).containsExactlyInAnyOrder(0, 1, 2, 3);
+  }
+
+  @Test
+  void groupWithoutRacks_ignoresLeaders() {
+    moveLeaders(1, 1, 2, 2, 2, 2);
+    int epoch = join("a", "orders").memberEpoch();
+
+    moveLeaders(2, 2, 2, 2, 1, 1);
+
+    assertThat(beat("a", epoch).memberEpoch()).isEqualTo(epoch);
+  }
+
+  private void moveLeaders(int... brokers) {
+    fixture.image = Images.placed(fixture.image, ORDERS, "orders", brokers);
+    fixture.loop.advanceMillis(500);
+  }
+
+  private static List<Integer> numbers(ShareGroupHeartbeatResponse response) {
+    return Objects.requireNonNull(response.assignment()).topicPartitions().get(0).partitions();
+  }
+
+  @Test
   void emptyGroup_expiresOnlyAfterItsTopicsAreDeleted() {
     join("a", "orders");
     beat("a", LEAVE);

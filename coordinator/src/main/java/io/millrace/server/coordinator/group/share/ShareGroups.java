@@ -191,7 +191,8 @@ public final class ShareGroups {
             client.clientId(),
             client.host(),
             Objects.requireNonNullElse(request.subscribedTopicNames(), oldTopics));
-    if (!now.topics().equals(oldTopics)) {
+    boolean hasMoved = old != null && !Objects.equals(old.rackId(), now.rackId());
+    if (!now.topics().equals(oldTopics) || hasMoved) {
       group
           .changes()
           .explain(Rebalance.ofMember(turn.wallMillis(), request.memberId(), old == null));
@@ -217,7 +218,7 @@ public final class ShareGroups {
             .map(all::topic)
             .filter(Objects::nonNull)
             .toList();
-    if (isCurrent && group.target().covers(topics)) {
+    if (isCurrent && group.target().covers(group, topics, turn.image().cluster())) {
       return;
     }
     // One epoch never has two assignments, not even under two coordinators.
@@ -228,7 +229,7 @@ public final class ShareGroups {
       group.nextEpoch(turn);
     }
     group.addTopics(turn, topics);
-    group.setTarget(ShareTarget.compute(group, topics));
+    group.setTarget(ShareTarget.compute(group, topics, turn.image().cluster()));
     group
         .pace()
         .charge(
