@@ -7,12 +7,9 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.TimestampOffset;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.record.JoinedRecords;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ReadMemory;
-import io.millrace.protocol.record.Records;
 import io.millrace.replication.tier.PartitionTier;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,10 +32,8 @@ final class LeaderReads {
 
   private final PartitionLog log;
   private final PartitionTier tier;
-  private final PartitionConfigSource topicConfigs;
 
-  LeaderReads(PartitionLog log, PartitionTier tier, PartitionConfigSource topicConfigs) {
-    this.topicConfigs = topicConfigs;
+  LeaderReads(PartitionLog log, PartitionTier tier) {
     this.log = log;
     this.tier = tier;
   }
@@ -113,7 +108,7 @@ final class LeaderReads {
     }
     LogRead read =
         request.isFollower()
-            ? readForFollower(request, readableEnd)
+            ? log.read(offset, request.maxBytes(), readableEnd, request.minOneBatch())
             : tier.reads()
                 .read(
                     offset,
@@ -122,38 +117,6 @@ final class LeaderReads {
                     request.minOneBatch(),
                     request.isolation() == ReadIsolation.COMMITTED);
     return answer(role, read, readableEnd, highWatermark, null);
-  }
-
-  /**
-   * A read of the log stops at the end of a buffer or segment. A round through the relay is too
-   * slow to fetch the rest separately, so the following reads are joined to the first.
-   */
-  private LogRead readForFollower(ReadRequest request, long end) {
-    LogRead read = log.read(request.fetchOffset(), request.maxBytes(), end, request.minOneBatch());
-    if (!(read instanceof LogRead.Data first)
-        || first.nextOffset() >= end
-        || first.records().sizeInBytes() == 0
-        || !topicConfigs.isRelayed(log.id().topic())) {
-      return read;
-    }
-    List<Records> parts = new ArrayList<>(List.of(first.records()));
-    long next = first.nextOffset();
-    int room = request.maxBytes() - first.records().sizeInBytes();
-    try {
-      while (next < end
-          && room > 0
-          && !log.needsDisk(next, room, /* committed= */ false)
-          && log.read(next, room, end, false) instanceof LogRead.Data more
-          && more.records().sizeInBytes() > 0) {
-        parts.add(more.records());
-        next = more.nextOffset();
-        room -= more.records().sizeInBytes();
-      }
-    } catch (RuntimeException | Error e) {
-      parts.forEach(Records::release);
-      throw e;
-    }
-    return new LogRead.Data(new JoinedRecords(parts), next);
   }
 
   private static LogRead nothingAt(long offset) {
