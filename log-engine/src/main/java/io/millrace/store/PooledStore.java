@@ -108,16 +108,16 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> delete(List<String> keys) {
-    return delete(keys, bucket::delete);
+    return submitDeletion(keys, bucket::delete);
   }
 
   @Internal
   @Override
   public CompletableFuture<Void> deleteAllVersions(List<String> keys) {
-    return delete(keys, bucket::deleteAllVersions);
+    return submitDeletion(keys, bucket::deleteAllVersions);
   }
 
-  private CompletableFuture<Void> delete(List<String> keys, Deletion deletion) {
+  private CompletableFuture<Void> submitDeletion(List<String> keys, Deletion deletion) {
     return submit(
             smallCalls,
             Operation.DELETE,

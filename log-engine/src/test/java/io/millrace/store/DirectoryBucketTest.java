@@ -24,6 +24,13 @@ class DirectoryBucketTest extends BucketContract {
   }
 
   @Test
+  void objectsOfTheRelay_doNotProveThatTheDiskIsMounted() throws IOException {
+    put("relay/1/a", 1);
+
+    assertFails(StoreException.Kind.FAILED, () -> bucket().get("topics/a", 0, 1));
+  }
+
+  @Test
   void keyOutsideTheDirectory_isRefused() {
     assertFails(StoreException.Kind.DENIED, () -> put("../a", 1));
   }

@@ -72,7 +72,7 @@ public final class ReplicatedPartition {
             context.tier(),
             context.clock(),
             () -> context.topicConfigs().logConfig(log.id().topic()));
-    this.reads = new LeaderReads(log, tier, context.topicConfigs());
+    this.reads = new LeaderReads(log, tier);
     this.role = new ReplicaRole(this, log, context, waiters, endedEpoch);
   }
 

@@ -51,6 +51,7 @@ final class Fixture {
   final ReplicatedPartition partition;
   BrokerStanding standing = BrokerStanding.CONFIRMED;
   boolean uncleanElection;
+  boolean isRelayed;
   int minInSync = 2;
   LogConfig logConfig = LogConfig.DEFAULT;
   @Nullable FetchTarget following;
@@ -83,6 +84,11 @@ final class Fixture {
           @Override
           public boolean uncleanLeaderElection(String topic) {
             return uncleanElection;
+          }
+
+          @Override
+          public boolean isRelayed(String topic) {
+            return isRelayed;
           }
 
           @Override

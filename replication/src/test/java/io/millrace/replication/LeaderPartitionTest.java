@@ -76,6 +76,19 @@ class LeaderPartitionTest {
   }
 
   @Test
+  void writeThatWaitsForTheRelay_leavesCapacityForMoves() {
+    node.isRelayed = true;
+    node.state(1, 0, 0, 1, 2, 3);
+    CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
+    node.runAll();
+
+    node.clock.advanceMillis(300);
+
+    assertThat(produced).isNotDone();
+    assertThat(node.partition.isBrokerIdle()).isTrue();
+  }
+
+  @Test
   void acksAll_leadersOwnDiskIsSlow_waitsForIt() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");

@@ -21,6 +21,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
@@ -122,6 +123,30 @@ class SeveralFetchersTest {
     assertThat(open).extracting(one -> one.maxBytes).containsOnly(100_000);
   }
 
+  @Test
+  void relay_hasFetchersOfItsOwn_onlyForReplicasThatAreInSync() {
+    set(BROKER, "num.replica.fetchers", "1");
+    set(TOPIC, "remote.relay.enable", "true");
+    assertPartitionsPerFetcher(6);
+    assertThat(open).allMatch(one -> one.hasRelay);
+
+    setIsrOfFirstPartition(List.of(2), 1);
+    ManualLoop.runAll(loop, append, flush);
+    ManualLoop.runAll(network, loop, append, flush);
+    assertThat(open)
+        .filteredOn(one -> !one.hasRelay)
+        .extracting(one -> one.partitions)
+        .containsExactly(List.of(0));
+
+    setIsrOfFirstPartition(List.of(1, 2), 2);
+    ManualLoop.runAll(network, loop, append, flush);
+    assertThat(open).singleElement().matches(one -> one.hasRelay);
+
+    set(TOPIC, "remote.relay.enable", "false");
+    assertPartitionsPerFetcher(6);
+    assertThat(open).noneMatch(one -> one.hasRelay);
+  }
+
   private void assertPartitionsPerFetcher(Integer... counts) {
     ManualLoop.runAll(loop, append, flush);
     ManualLoop.runAll(network, loop, append, flush);
@@ -131,25 +156,37 @@ class SeveralFetchersTest {
   }
 
   private void set(ConfigResource resource, String key, String value) {
+    apply(new ConfigRecord(resource, key, value));
+  }
+
+  private void setIsrOfFirstPartition(List<Integer> isr, int partitionEpoch) {
+    apply(
+        new MetadataRecord.PartitionRecord(
+            new Uuid(1, 2), new PartitionImage(0, List.of(2, 1), isr, 2, 0, partitionEpoch)));
+  }
+
+  private void apply(MetadataRecord record) {
     ImageReplay replay = ImageReplay.after(image);
-    replay.apply(MetadataChange.put(new ConfigRecord(resource, key, value)), image.revision() + 1);
+    replay.apply(MetadataChange.put(record), image.revision() + 1);
     var next = replay.finish(image.revision() + 1, 1);
     image = next.image();
     registry.onImage(next.delta(), image);
   }
 
+  private static BrokerImage broker(int id) {
+    return new BrokerImage(
+        id,
+        11,
+        new Uuid(5, id),
+        new Uuid(6, id),
+        "rack" + id,
+        List.of(),
+        false,
+        false,
+        new BrokerStorage(true, 0, Map.of()));
+  }
+
   private static MetadataImage imageWithIsr(List<Integer> isr) {
-    var self =
-        new BrokerImage(
-            1,
-            11,
-            new Uuid(5, 1),
-            new Uuid(6, 1),
-            null,
-            List.of(),
-            false,
-            false,
-            new BrokerStorage(true, 0, Map.of()));
     List<PartitionImage> partitions =
         IntStream.range(0, 6)
             .mapToObj(index -> new PartitionImage(index, List.of(2, 1), isr, 2, 0, 0))
@@ -157,7 +194,8 @@ class SeveralFetchersTest {
     return new MetadataImage(
         1,
         1,
-        new ClusterImage("c", PersistentMap.<Integer, BrokerImage>empty().with(1, self)),
+        new ClusterImage(
+            "c", PersistentMap.<Integer, BrokerImage>empty().with(1, broker(1)).with(2, broker(2))),
         TopicsImage.EMPTY.with(new TopicImage(new Uuid(1, 2), TOPIC.name(), partitions)),
         ConfigsImage.EMPTY,
         0);
@@ -170,7 +208,19 @@ class SeveralFetchersTest {
     }
 
     @Override
-    public LeaderEndpoint connect(int leaderId) {
+    public boolean hasRelay() {
+      return true;
+    }
+
+    @Override
+    public LeaderEndpoint connectWithRelay(int leaderId, int index) {
+      Connection connection = connect(leaderId);
+      connection.hasRelay = true;
+      return connection;
+    }
+
+    @Override
+    public Connection connect(int leaderId) {
       Connection connection = new Connection();
       open.add(connection);
       return connection;
@@ -191,6 +241,7 @@ class SeveralFetchersTest {
   private final class Connection implements LeaderEndpoint {
     List<Integer> partitions = List.of();
     int maxBytes;
+    boolean hasRelay;
 
     @Override
     public CompletableFuture<FetchResponse> fetch(FetchRequest request) {

@@ -88,8 +88,8 @@ class RelayClusterTest {
   @Test
   void followerInAnotherRack_getsEveryRecordThroughTheStore_untilTheTopicOptsOut()
       throws Exception {
-    // Each response spans several segments and buffers of the leader.
-    create("orders", List.of(1, 3), Map.of(RELAY, "true", "segment.bytes", "1100000"));
+
+    create("orders", List.of(1, 3), Map.of(RELAY, "true"));
     long before = relayedBytes();
     int[] bursts = {0};
     Await.awaitTrue(
@@ -109,6 +109,28 @@ class RelayClusterTest {
           sendBurst("orders", 0);
           return offeredBytes() == offered;
         });
+  }
+
+  @Test
+  void followerWithABacklog_getsRecordsDirectly() throws Exception {
+    create("flood", List.of(1, 3), Map.of(RELAY, "true"));
+    long before = bytes("backlog");
+    set(
+        new ConfigResource(ConfigResource.Type.BROKER, "3"),
+        "replica.fetch.response.max.bytes",
+        "1000000");
+    try {
+      Await.awaitTrue(
+          () -> {
+            sendBurst("flood", 0);
+            return bytes("backlog") > before;
+          });
+    } finally {
+      set(
+          new ConfigResource(ConfigResource.Type.BROKER, "3"),
+          "replica.fetch.response.max.bytes",
+          "10485760");
+    }
   }
 
   @Test
@@ -168,8 +190,11 @@ class RelayClusterTest {
   }
 
   private static void setRelay(String topic, String value) {
-    var change = new AlterConfigOp(new ConfigEntry(RELAY, value), AlterConfigOp.OpType.SET);
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    set(new ConfigResource(ConfigResource.Type.TOPIC, topic), RELAY, value);
+  }
+
+  private static void set(ConfigResource resource, String key, String value) {
+    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
     await(
         admin
             .incrementalAlterConfigs(Map.of(resource, List.of(change)))
@@ -222,7 +247,7 @@ class RelayClusterTest {
 
   /** All that broker 1 has sent to followers that accept the relay. */
   private static long offeredBytes() {
-    return bytes("relayed") + bytes("small") + bytes("large") + bytes("failed");
+    return bytes("relayed") + bytes("small") + bytes("backlog") + bytes("failed");
   }
 
   private static long bytes(String outcome) {

@@ -128,6 +128,7 @@ final class FetchService {
     long left = request.maxBytes();
     long bytes = 0;
     boolean urgent = false;
+    boolean hasBacklog = false;
     for (FetchTopic topic : request.topics()) {
       List<PartitionData> partitions = new ArrayList<>();
       for (FetchPartition asked : topic.partitions()) {
@@ -158,6 +159,10 @@ final class FetchService {
         bytes += result.records().sizeInBytes();
         left = Math.max(0, left - result.records().sizeInBytes());
         urgent |= result.error() != ErrorCode.NONE || result.diverging() != null;
+        hasBacklog |=
+            result.records().sizeInBytes() > 0
+                ? result.hasMore()
+                : asked.fetchOffset() < result.readableEnd();
         data.errorCode(result.error().code())
             .highWatermark(result.highWatermark())
             .lastStableOffset(result.lastStableOffset())
@@ -178,7 +183,11 @@ final class FetchService {
           FetchableTopicResponse.builder().topicId(topic.topicId()).partitions(partitions).build());
     }
     return new Attempt(
-        FetchResponse.builder().sessionId(request.sessionId()).responses(topics).build(),
+        FetchResponse.builder()
+            .sessionId(request.sessionId())
+            .hasBacklog(request.acceptsRelay() && hasBacklog)
+            .responses(topics)
+            .build(),
         reads,
         bytes,
         urgent);

@@ -75,7 +75,7 @@ public final class Relay implements AutoCloseable {
   public CompletableFuture<FetchResponse> answer(
       FetchRequest request, FetchResponse response, short version) {
     return isWantedBy(request)
-        ? uploader.relay(response, request.maxBytes(), version)
+        ? uploader.relay(response, version)
         : CompletableFuture.completedFuture(response);
   }
 

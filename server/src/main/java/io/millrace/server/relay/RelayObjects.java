@@ -2,17 +2,12 @@ package io.millrace.server.relay;
 
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.codec.OutboundFrame;
-import io.millrace.protocol.codec.WireReader;
-import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.FetchResponse.RelayedResponse;
-import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.server.network.HeapFrames;
 import io.millrace.store.ObjectContent;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreException;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,9 +37,7 @@ final class RelayObjects {
 
   /** The caller keeps the response, and may release it at any time. */
   CompletableFuture<RelayedResponse> upload(FetchResponse response, short version) {
-    WireWriter out = new WireWriter(ByteBufAllocator.DEFAULT);
-    response.write(out, version);
-    OutboundFrame frame = out.finish();
+    OutboundFrame frame = HeapFrames.encode(response, version);
     int size = Math.toIntExact(frame.sizeInBytes() + Encryption.TAG_BYTES);
     if (!context.memory().tryBorrow(size)) {
       frame.release();
@@ -67,7 +60,7 @@ final class RelayObjects {
           () -> {
             try {
               byte[] bytes = new byte[size];
-              frame.copyTo(Unpooled.wrappedBuffer(bytes).clear());
+              HeapFrames.copy(frame, bytes);
               Encryption.encrypt(bytes, secret);
               return bytes;
             } finally {
@@ -108,7 +101,9 @@ final class RelayObjects {
               }
             })
         .thenApply(
-            frame -> decode(MemoryRecords.wrap(frame, giveBack).buffer(), relayed.fetchVersion()));
+            frame ->
+                HeapFrames.decode(
+                    frame, giveBack, in -> FetchResponse.read(in, relayed.fetchVersion())));
   }
 
   private static ByteBuffer decrypt(ByteBuffer object, byte[] secret) {
@@ -116,14 +111,6 @@ final class RelayObjects {
       return Encryption.decrypt(object, secret);
     } catch (StoreException e) {
       throw new CompletionException(e);
-    }
-  }
-
-  private static FetchResponse decode(ByteBuf frame, short version) {
-    try {
-      return FetchResponse.read(new WireReader(frame.skipBytes(Integer.BYTES)), version);
-    } finally {
-      frame.release(); // the records have references of their own
     }
   }
 

@@ -18,8 +18,8 @@ final class RelayUploader {
     RELAYED,
     /** Directly, because the requests to the store would cost more than the traffic. */
     SMALL,
-    /** Directly, because the follower may be falling behind. */
-    LARGE,
+    /** Directly, because records arrive faster than the relay can pass them on. */
+    BACKLOG,
     /** Directly, because this upload or a recent one has failed. */
     FAILED
   }
@@ -47,15 +47,15 @@ final class RelayUploader {
   }
 
   /** Takes the response, and returns either the same response or its replacement. Never fails. */
-  CompletableFuture<FetchResponse> relay(FetchResponse response, int maxBytes, short version) {
+  CompletableFuture<FetchResponse> relay(FetchResponse response, short version) {
     long size = recordBytes(response);
     if (size < context.minBytes()) {
       return CompletableFuture.completedFuture(counted(Outcome.SMALL, size, response));
     }
     // A round through the store is slow. If full responses took that way, fast producers could
     // push the follower out of the in-sync replicas.
-    if (size > Math.min(maxBytes / 2, MAX_RECORD_BYTES)) {
-      return CompletableFuture.completedFuture(counted(Outcome.LARGE, size, response));
+    if (response.hasBacklog() || size > MAX_RECORD_BYTES) {
+      return CompletableFuture.completedFuture(counted(Outcome.BACKLOG, size, response));
     }
     if (uploads.isPaused()) {
       return CompletableFuture.completedFuture(counted(Outcome.FAILED, size, response));

@@ -27,22 +27,19 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader and a follower with one store between them, in virtual time. */
 class RelayTest {
   private static final long SECOND = 1_000_000_000L;
   private static final short VERSION = 18;
   private static final int MIN_BYTES = 1_000;
-  private static final int MAX_BYTES = 20_000;
+
   private static final int CACHE_BYTES = 30_000;
   private static final String RECORDS = "a secret ".repeat(1_000);
   private static final FetchRequest REQUEST =
-      FetchRequest.builder()
-          .replicaState(new FetchRequest.ReplicaState(2, 7))
-          .maxBytes(MAX_BYTES)
-          .build();
+      FetchRequest.builder().replicaState(new FetchRequest.ReplicaState(2, 7)).build();
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final SimulatedScheduler time = new SimulatedScheduler(random.split());
@@ -60,6 +57,7 @@ class RelayTest {
     final List<FetchRequest> requests = new ArrayList<>();
     final List<FetchRequest> ended = new ArrayList<>();
     String records = RECORDS;
+    boolean hasBacklog;
     int recordBytes;
     Runnable afterUpload = () -> {};
 
@@ -82,7 +80,11 @@ class RelayTest {
       var partition =
           PartitionData.builder().highWatermark(42).records(MemoryRecords.wrap(bytes)).build();
       var topic = FetchableTopicResponse.builder().partitions(List.of(partition)).build();
-      return FetchResponse.builder().sessionId(5).responses(List.of(topic)).build();
+      return FetchResponse.builder()
+          .sessionId(5)
+          .hasBacklog(hasBacklog)
+          .responses(List.of(topic))
+          .build();
     }
 
     @Override
@@ -117,9 +119,10 @@ class RelayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, MIN_BYTES - 1, MAX_BYTES / 2 + 1})
-  void smallResponses_andThoseOfAFollowerThatFallsBehind_goDirectly(int size) {
+  @CsvSource({"0, false", "999, false", "8000000, false", "5000, true"})
+  void responseThatIsSmall_huge_orLeavesABacklog_goesDirectly(int size, boolean hasBacklog) {
     wire.records = "x".repeat(size);
+    wire.hasBacklog = hasBacklog;
 
     assertThat(fetch()).isEqualTo(wire.records);
     assertThat(store.count(Operation.PUT)).isZero();
@@ -128,7 +131,7 @@ class RelayTest {
   @Test
   void consumers_andFollowersOfOlderReleases_causeNoUpload() {
     for (FetchRequest request :
-        List.of(REQUEST, FetchRequest.builder().maxBytes(MAX_BYTES).acceptsRelay(true).build())) {
+        List.of(REQUEST, FetchRequest.builder().acceptsRelay(true).build())) {
       await(leader.answer(request, wire.read(), VERSION)).release();
     }
 

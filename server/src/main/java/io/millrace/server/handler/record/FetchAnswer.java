@@ -59,7 +59,8 @@ final class FetchAnswer {
   }
 
   /** Takes ownership of the outcomes' records. */
-  FetchResponse build(List<FetchAttempt.Outcome> outcomes, boolean isForFollower) {
+  FetchResponse build(
+      List<FetchAttempt.Outcome> outcomes, boolean isForFollower, boolean acceptsRelay) {
     Map<TopicKey, List<PartitionData>> byTopic = new LinkedHashMap<>();
     for (FetchAttempt.Outcome outcome : outcomes) {
       if (mustTell(outcome)) {
@@ -81,6 +82,7 @@ final class FetchAnswer {
                 : session.id())
         .responses(topics)
         .leaderIdle(isForFollower && hasHeadroom(outcomes))
+        .hasBacklog(acceptsRelay && outcomes.stream().anyMatch(FetchAttempt.Outcome::hasBacklog))
         .nodeEndpoints(
             context.version() < FIRST_WITH_ENDPOINTS
                 ? List.of()

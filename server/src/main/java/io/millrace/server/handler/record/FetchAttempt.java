@@ -82,6 +82,11 @@ final class FetchAttempt {
       return result.records().sizeInBytes() > 0;
     }
 
+    /** Whether the read has left out records that the client may read. */
+    boolean hasBacklog() {
+      return hasRecords() ? result.hasMore() : wish.fetchOffset() < result.readableEnd();
+    }
+
     /** Whether the client has all records that it may read. */
     boolean isCaughtUp() {
       return !isNotable() && !hasRecords() && wish.fetchOffset() >= result.readableEnd();
@@ -330,7 +335,7 @@ final class FetchAttempt {
     done.complete(
         Reply.of(
             new FetchAnswer(context, partitions, session, isolation)
-                .build(outcomes, replicaId >= 0)));
+                .build(outcomes, replicaId >= 0, request.acceptsRelay())));
   }
 
   private List<Outcome> read() {
