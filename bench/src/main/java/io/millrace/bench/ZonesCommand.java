@@ -80,7 +80,8 @@ final class ZonesCommand implements Callable<Integer> {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "For results.md and, while they run, the nodes' data (default: bench/target).")
+      description =
+          "For results.md, the nodes' logs and, while they run, their data (default: bench/target).")
   Path out = Bench.home().resolve("bench/target");
 
   @Option(

@@ -96,9 +96,11 @@ final class Measurements {
 
   /** The neighbor is silent here, because the counters cannot tell topics apart. */
   private void relay(RackLoad without, RackLoad with, DistantStore store) throws Exception {
+    var directConditions = new Conditions();
     Counted baseline = count(without);
     addBytes("direct", baseline);
     add("direct: p99 of an acknowledgement, ms", baseline.sent().millisAt(99));
+    directConditions.addTo("direct");
     for (int run = 0; run < options.runs(); run++) {
       store.forgetRequests();
       var conditions = new Conditions();
@@ -209,6 +211,7 @@ final class Measurements {
   private final class Conditions {
     private final ThreadTimes threads;
     private final Machine.Counters machine;
+    private final double cpuSeconds = cluster.cpuSeconds();
 
     Conditions() throws IOException {
       threads = ThreadTimes.of(jvms());
@@ -216,6 +219,8 @@ final class Measurements {
     }
 
     void addTo(String name) throws IOException {
+      double used = cluster.cpuSeconds() - cpuSeconds;
+      add(name + ": CPU-s of the nodes per second of load", used / options.length().toSeconds());
       add(name + ": compiler %", 100 * ThreadTimes.of(jvms()).compilerShareSince(threads));
       add(name + ": idle CPU %", 100 * Machine.Counters.now().idleShareSince(machine));
     }

@@ -11,11 +11,14 @@ import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.report.Goals;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -110,10 +113,19 @@ public final class ZoneTrials {
       cluster.start();
       try {
         trial.run(new Measurements(cluster, nodes, library, options, goals));
-      } catch (Exception e) {
-        System.err.print(cluster.endsOfLogs());
-        throw e;
+      } finally {
+        keepLogs(cluster);
       }
     }
+  }
+
+  /** The logs say why the relay has paused, and the end of a cluster deletes them. */
+  private void keepLogs(Cluster cluster) throws IOException {
+    String name = "zones-" + cluster.distribution().name().toLowerCase(Locale.ROOT);
+    for (int id = 1; id <= cluster.size(); id++) {
+      Path copy = options.scratch().resolve(name + "-" + id + ".log");
+      Files.copy(cluster.log(id), copy, StandardCopyOption.REPLACE_EXISTING);
+    }
+    System.err.println("The nodes' logs are in " + options.scratch().resolve(name + "-*.log"));
   }
 }
