@@ -66,7 +66,7 @@ final class NodeStart {
       String clusterId = quorum.join();
       tools.openWhenCurrent();
       services.start(new RecoveryCheck(context, logs, broker.runtime().logs(), quorum));
-      restore.compareMarks();
+      restore.compareMarks(broker.runtime().logs());
       services.start(new ExpiryService(context, broker, logs, metadata));
       services.start(
           new BackupService(

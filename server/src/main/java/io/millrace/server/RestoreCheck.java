@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.LogDirectory;
+import io.millrace.log.LogManager;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +70,15 @@ final class RestoreCheck implements NodeService {
     }
     if (quorum.judgeDirectories().missesRun()) {
       warnOfRestore(List.copyOf(quorum.evidence().directories().keySet()));
-      giveUpClaims(List.of());
+      giveUpClaims(List.of(), id -> false);
     }
   }
 
   /**
-   * Call it after a controller has answered, and before the registration. The logs may be open, so
+   * Call it after a controller has answered, and before the registration. The logs are open, so
    * their recovery need not wait for the quorum.
    */
-  void compareMarks() throws InterruptedException {
+  void compareMarks(LogManager logs) throws InterruptedException {
     List<Uuid> older = quorum.judgeDirectories().withOlderMark();
     if (!older.isEmpty()) {
       warnOfRestore(
@@ -85,7 +87,8 @@ final class RestoreCheck implements NodeService {
               .toList());
       giveUpClaims(
           withCurrentMark(
-              directories, quorum.evidence(), older, quorum.image().cluster().marksOf(nodeId)));
+              directories, quorum.evidence(), older, quorum.image().cluster().marksOf(nodeId)),
+          id -> logs.log(id) != null);
       raiseMarks(directories, older, quorum.image().cluster().marksOf(nodeId));
     }
   }
@@ -146,12 +149,18 @@ final class RestoreCheck implements NodeService {
    *
    * @param upToDate the directories that have not gone back in time
    */
-  private void giveUpClaims(List<Path> upToDate) throws InterruptedException {
+  private void giveUpClaims(List<Path> upToDate, Predicate<TopicPartitionId> isOpen)
+      throws InterruptedException {
     while (true) {
       MetadataImage image = quorum.image();
       ReportRestore report =
           report(
-              nodeId, directories, upToDate, (path, log) -> Files.exists(path.resolve(log)), image);
+              nodeId,
+              directories,
+              upToDate,
+              (path, log) -> Files.exists(path.resolve(log)),
+              isOpen,
+              image);
       if (!report.isNeeded(image)) {
         return;
       }
@@ -170,12 +179,16 @@ final class RestoreCheck implements NodeService {
 
   /**
    * The report spares the partitions that have a log in the current directories and in no other.
+   *
+   * @param hasLog goes by the name, which a deleted topic's log can have too
+   * @param isOpen goes by the topic id
    */
   static ReportRestore report(
       int nodeId,
       DataDirectories directories,
       List<Path> upToDate,
       BiPredicate<Path, String> hasLog,
+      Predicate<TopicPartitionId> isOpen,
       MetadataImage image) {
     Map<Uuid, List<Integer>> partitions = new HashMap<>();
     for (TopicsImage.Partition one : image.topics().partitionsOn(nodeId)) {
@@ -184,7 +197,7 @@ final class RestoreCheck implements NodeService {
           directories.paths().stream()
               .filter(path -> hasLog.test(path, id.directoryName()))
               .toList();
-      if (!holders.isEmpty() && upToDate.containsAll(holders)) {
+      if (isOpen.test(id) && upToDate.containsAll(holders)) {
         partitions.computeIfAbsent(id.topicId(), topic -> new ArrayList<>()).add(id.partition());
       }
     }

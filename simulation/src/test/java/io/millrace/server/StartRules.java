@@ -85,6 +85,7 @@ public final class StartRules {
   public ReportRestore restoreReport(
       int nodeId,
       BiPredicate<Path, String> hasLog,
+      LogManager logs,
       MetadataImage image,
       LongPredicate isFromBeforeRecovery) {
     List<Uuid> older = evidence.judge(image, isFromBeforeRecovery).withOlderMark();
@@ -93,7 +94,8 @@ public final class StartRules {
             ? List.of()
             : RestoreCheck.withCurrentMark(
                 directories, evidence, older, image.cluster().marksOf(nodeId));
-    return RestoreCheck.report(nodeId, directories, current, hasLog, image);
+    return RestoreCheck.report(
+        nodeId, directories, current, hasLog, id -> logs.log(id) != null, image);
   }
 
   public void raiseMarks(int nodeId, MetadataImage image, LongPredicate isFromBeforeRecovery) {

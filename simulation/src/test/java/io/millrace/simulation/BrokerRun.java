@@ -322,6 +322,7 @@ final class BrokerRun {
         rules.restoreReport(
             node.id,
             (home, log) -> node.disks().get(homes.indexOf(home)).isDirectory(log),
+            parts().logs,
             image(),
             this::isFromBeforeRecovery);
     if (!report.isNeeded(image())) {

@@ -13,7 +13,10 @@ import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.DeleteTopics;
 import io.millrace.metadata.request.ElectLeaders;
+import io.millrace.metadata.request.GracePeriod;
+import io.millrace.metadata.request.TopicRef;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.replication.ReplicatedPartition;
 import java.io.IOException;
@@ -211,6 +214,24 @@ final class Incident {
     life.disasters.rewindQuorum(metadata);
     life.machine(broker).restore(snapshot);
     start(broker);
+  }
+
+  /** The topic can be undeleted for the rest of the life. */
+  void delete() {
+    var grace = new GracePeriod(cluster.time().wallMillis(), Long.MAX_VALUE, false);
+    ask(
+        new DeleteTopics(List.of(TopicRef.of(topic().id())), grace),
+        () -> life.image().topics().topic(TOPIC) == null);
+  }
+
+  /** The index of the disk with the broker's log. */
+  int diskOf(int broker) {
+    SimulatedNode node = life.machine(broker).node;
+    var id = new TopicPartitionId(topic().id(), TOPIC, 0);
+    return IntStream.range(0, node.disks().size())
+        .filter(disk -> node.hasLogOn(node.disks().get(disk), id))
+        .findFirst()
+        .orElseThrow();
   }
 
   void moveToAnotherDisk(int broker) {

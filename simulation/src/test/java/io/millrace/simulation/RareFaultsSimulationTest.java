@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.request.AlterPartitionReassignments;
+import io.millrace.metadata.request.UndeleteTopic;
 import io.millrace.protocol.Uuid;
 import io.millrace.simulation.Invariants.Place;
 import io.millrace.testing.Seeds;
@@ -252,6 +253,37 @@ class RareFaultsSimulationTest {
           incident.crash(2);
 
           assertThat(incident.snapshot(2).disks()).noneMatch(disk -> disk.isOlderThan(marks, 0));
+        });
+  }
+
+  @Test
+  void logOfAnotherTopicWithTheSameName_doesNotVouchForALogOnARestoredDisk() {
+    play(
+        incident -> {
+          Machine machine = incident.life.machine(1);
+          Machine.Copy empty = incident.snapshot(1);
+          incident.create(1, 1);
+          Uuid first = incident.topic().id();
+          incident.write(2);
+          int firstDisk = incident.diskOf(1);
+          incident.delete();
+          incident.create(1, 1);
+          incident.write(2);
+          while (incident.diskOf(1) == firstDisk) {
+            incident.moveToAnotherDisk(1);
+          }
+          incident.pass(10); // for a newer mark
+          incident.crash(1);
+          incident.restore(1, incident.snapshot(1).withDiskOf(empty, firstDisk));
+          incident.delete();
+          incident.ask(
+              new UndeleteTopic(first, null),
+              () -> incident.life.image().topics().topic(first) != null);
+
+          machine.release();
+          incident.await("the start", machine::isServing);
+
+          assertThat(incident.state().lost()).isTrue();
         });
   }
 
