@@ -24,9 +24,10 @@ public final class HeapFrames {
     return out.finish();
   }
 
-  /** Copies a frame to the start of an array, which may wait for the disk. */
-  public static void copy(OutboundFrame frame, byte[] target) {
-    frame.copyTo(Unpooled.wrappedBuffer(target).clear());
+  /** Copies a frame to the end of an array, which may wait for the disk. */
+  public static void copyToEnd(OutboundFrame frame, byte[] target) {
+    int start = Math.toIntExact(target.length - frame.sizeInBytes());
+    frame.copyTo(Unpooled.wrappedBuffer(target).writerIndex(start));
   }
 
   /**

@@ -8,45 +8,76 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** AES-GCM in place. It hides the records from readers of the bucket, and reveals wrong bytes. */
+/**
+ * AES-GCM in place. It hides the records from readers of the bucket, and reveals wrong bytes.
+ *
+ * <p>An object consists of chunks, each followed by its tag. The JVM uses the processor's AES
+ * instructions only after many calls, so one call for each object would be twenty times slower. The
+ * nonce is the number of the chunk, which is safe because each secret encrypts one object, once.
+ */
 final class Encryption {
   static final int SECRET_BYTES = 32;
-  static final int TAG_BYTES = 16;
 
-  /** A constant nonce is safe, because each secret encrypts one object, once. */
-  private static final GCMParameterSpec NONCE =
-      new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[12]);
+  private static final int CHUNK_BYTES = 16 << 10;
+  private static final int TAG_BYTES = 16;
+  private static final int NONCE_BYTES = 12;
 
   private Encryption() {}
 
-  /** Encrypts all but the last {@link #TAG_BYTES}, and puts the tag there. */
-  static void encrypt(byte[] bytes, byte[] secret) {
+  /** The size of the object for a plain text of this size. */
+  static int encryptedSize(int plainBytes) {
+    return plainBytes + (plainBytes + CHUNK_BYTES - 1) / CHUNK_BYTES * TAG_BYTES;
+  }
+
+  /**
+   * Turns an array of the {@link #encryptedSize}, which ends with the plain text, into an object.
+   */
+  static void encrypt(byte[] bytes, int plainBytes, byte[] secret) {
     try {
-      cipher(Cipher.ENCRYPT_MODE, secret).doFinal(bytes, 0, bytes.length - TAG_BYTES, bytes, 0);
+      transform(Cipher.ENCRYPT_MODE, secret, bytes, bytes.length - plainBytes, bytes.length, 0);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the relay needs a JDK with AES-GCM", e);
     }
   }
 
-  /** Decrypts a heap buffer, and returns the part that holds the plain text. */
-  static ByteBuffer decrypt(ByteBuffer object, byte[] secret) throws StoreException {
+  /**
+   * Decrypts a heap buffer, and returns the part that holds the plain text.
+   *
+   * @param size of the object that the leader wrote; the tags cannot show that whole chunks are
+   *     missing
+   */
+  static ByteBuffer decrypt(ByteBuffer object, int size, byte[] secret) throws StoreException {
+    if (object.remaining() != size) {
+      throw wrongBytes();
+    }
     int start = object.arrayOffset() + object.position();
     try {
-      int length =
-          cipher(Cipher.DECRYPT_MODE, secret)
-              .doFinal(object.array(), start, object.remaining(), object.array(), start);
-      return object.slice(object.position(), length);
+      int end = transform(Cipher.DECRYPT_MODE, secret, object.array(), start, start + size, start);
+      return object.slice(object.position(), end - start);
     } catch (AEADBadTagException e) {
-      throw new StoreException(
-          StoreException.Kind.DAMAGED, "the store has returned other bytes than the leader wrote");
+      throw wrongBytes();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the relay needs a JDK with AES-GCM", e);
     }
   }
 
-  private static Cipher cipher(int mode, byte[] secret) throws GeneralSecurityException {
+  /** Returns the end of the output, which never overtakes the input. */
+  private static int transform(int mode, byte[] secret, byte[] bytes, int from, int to, int target)
+      throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    cipher.init(mode, new SecretKeySpec(secret, "AES"), NONCE);
-    return cipher;
+    var key = new SecretKeySpec(secret, "AES");
+    int step = mode == Cipher.ENCRYPT_MODE ? CHUNK_BYTES : CHUNK_BYTES + TAG_BYTES;
+    int written = target;
+    for (int chunk = 0, at = from; at < to; chunk++, at += step) {
+      byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(chunk).array();
+      cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
+      written += cipher.doFinal(bytes, at, Math.min(step, to - at), bytes, written);
+    }
+    return written;
+  }
+
+  private static StoreException wrongBytes() {
+    return new StoreException(
+        StoreException.Kind.DAMAGED, "the store has returned other bytes than the leader wrote");
   }
 }

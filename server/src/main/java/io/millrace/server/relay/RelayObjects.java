@@ -38,7 +38,7 @@ final class RelayObjects {
   /** The caller keeps the response, and may release it at any time. */
   CompletableFuture<RelayedResponse> upload(FetchResponse response, short version) {
     OutboundFrame frame = HeapFrames.encode(response, version);
-    int size = Math.toIntExact(frame.sizeInBytes() + Encryption.TAG_BYTES);
+    int size = Encryption.encryptedSize(Math.toIntExact(frame.sizeInBytes()));
     if (!context.memory().tryBorrow(size)) {
       frame.release();
       return lackOfMemory(size);
@@ -60,8 +60,8 @@ final class RelayObjects {
           () -> {
             try {
               byte[] bytes = new byte[size];
-              HeapFrames.copy(frame, bytes);
-              Encryption.encrypt(bytes, secret);
+              HeapFrames.copyToEnd(frame, bytes);
+              Encryption.encrypt(bytes, (int) frame.sizeInBytes(), secret);
               return bytes;
             } finally {
               frame.release();
@@ -77,7 +77,7 @@ final class RelayObjects {
   /** The memory stays borrowed until the receiver has released the response. */
   CompletableFuture<FetchResponse> download(int leaderId, RelayedResponse relayed) {
     int size = relayed.size();
-    if (size < Integer.BYTES + Encryption.TAG_BYTES
+    if (size < Encryption.encryptedSize(Integer.BYTES)
         || relayed.secret().remaining() != Encryption.SECRET_BYTES) {
       return CompletableFuture.failedFuture(
           new StoreException(
@@ -93,7 +93,7 @@ final class RelayObjects {
     return context
         .objects()
         .get(prefixOf(leaderId) + relayed.objectId(), 0, size)
-        .thenApply(object -> decrypt(object, secret))
+        .thenApply(object -> decrypt(object, size, secret))
         .whenComplete(
             (frame, failure) -> {
               if (failure != null) {
@@ -106,9 +106,9 @@ final class RelayObjects {
                     frame, giveBack, in -> FetchResponse.read(in, relayed.fetchVersion())));
   }
 
-  private static ByteBuffer decrypt(ByteBuffer object, byte[] secret) {
+  private static ByteBuffer decrypt(ByteBuffer object, int size, byte[] secret) {
     try {
-      return Encryption.decrypt(object, secret);
+      return Encryption.decrypt(object, size, secret);
     } catch (StoreException e) {
       throw new CompletionException(e);
     }
