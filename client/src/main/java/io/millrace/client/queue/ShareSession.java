@@ -158,6 +158,7 @@ final class ShareSession {
             .maxRecords(maxRecords)
             .batchSize(maxRecords)
             .shareAcquireMode(RECORD_LIMIT_MODE)
+            .clientRack(config.clientRack())
             .topics(
                 Partition.byTopic(
                     wanted, each -> new FetchPartition(each.index(), List.of()), FetchTopic::new))

@@ -50,7 +50,7 @@ public record RackSaving(String setting, long bytesPerSecond, String advice) {
     savings.add(compression(answers));
     savings.add(relay(brokers, byBroker));
     // With one rack, a producer elsewhere finds no nearer leader.
-    long steerable = racks > 1 ? sum(answers, DescribeRackTrafficResponse::notRackAware) : 0;
+    double steerable = racks > 1 ? sum(answers, DescribeRackTrafficResponse::notRackAware) : 0;
     savings.add(localWrites(steerable, "Set it to true in the producers."));
     savings.sort(Comparator.comparingLong(RackSaving::bytesPerSecond).reversed());
     if (steerable < MIN_BYTES_PER_SECOND) {

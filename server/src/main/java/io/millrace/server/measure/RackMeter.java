@@ -133,6 +133,7 @@ public final class RackMeter implements ServerMetrics.Source {
     return topic == null ? null : topic.name();
   }
 
+  @SuppressWarnings("EnumOrdinal") // the counters never leave this process
   private static int index(RackFlow flow, Place place) {
     return flow.ordinal() * PLACES + place.ordinal();
   }

@@ -36,11 +36,12 @@ class RackTrafficIT {
       cluster.send("orders", Map.of());
       cluster.read("orders", 3, "b"); // from its follower
       cluster.read("orders", 3, "elsewhere");
-      cluster.read("orders", 3, "");
-      cluster.read("orders", 3, "");
+      for (int i = 0; i < 4; i++) {
+        cluster.read("orders", 3, "");
+      }
 
       assertThat(records(cluster, "producers")).containsExactly(1L, 2L, 1L);
-      assertThat(records(cluster, "consumers")).containsExactly(3L, 3L, 6L);
+      assertThat(records(cluster, "consumers")).containsExactly(3L, 3L, 12L);
       eventually(() -> assertThat(records(cluster, "replication")).containsExactly(3L, 3L, 0L));
       assertThat(rates(cluster).notCompressed()).isPositive();
       assertThat(rates(cluster).notRackAware()).isPositive();
@@ -52,13 +53,15 @@ class RackTrafficIT {
       cluster.create("jobs", Map.of());
       cluster.admin().createQueue("jobs", "jobs").join();
       receive(cluster, "");
-      assertThat(records(cluster, "queues")).containsExactly(0L, 0L, 1L);
+      receive(cluster, "b");
+      assertThat(records(cluster, "queues")).containsExactly(0L, 1L, 1L);
     }
   }
 
   private static void receive(RackedCluster cluster, String rack) {
     cluster.send("jobs", Map.of());
-    var queue = Queue.builder("jobs").bootstrapServers(cluster.nodes().address(1)).build();
+    var queue =
+        Queue.builder("jobs").clientRack(rack).bootstrapServers(cluster.nodes().address(1)).build();
     var received = new CompletableFuture<Boolean>();
     var receiver =
         CompletableFuture.runAsync(() -> queue.receive(message -> received.complete(true)));
