@@ -124,7 +124,7 @@ final class DiskRecords implements SimulatedStorage.Observer {
     return path.contains(SegmentFiles.LOG) && !path.endsWith(".deleted") && !isTrash(path);
   }
 
-  private static boolean isTrash(String path) {
+  static boolean isTrash(String path) {
     return path.startsWith("deleted.") && TRASH.matcher(path).lookingAt();
   }
 }

@@ -91,12 +91,18 @@ final class Machine implements SimulatedNode.Startup {
       return logs.hasKey(key);
     }
 
-    /** Whether a log of the partition has its usual name. */
+    /** Whether a log of the partition has its usual name, or the name for a deleted topic. */
     boolean hasLog(Place place) {
-      return logs.files().entrySet().stream()
-          .filter(file -> file.getKey().endsWith("-" + place.partition() + "/partition.metadata"))
-          .map(file -> new String(Objects.requireNonNull(file.getValue()), StandardCharsets.UTF_8))
-          .anyMatch(text -> text.contains(place.topicId().toString()));
+      String deleted = "deleted." + place.topicId() + "." + place.partition() + ".";
+      return logs.files().keySet().stream()
+              .anyMatch(path -> path.startsWith(deleted) && !DiskRecords.isTrash(path))
+          || logs.files().entrySet().stream()
+              .filter(
+                  file -> file.getKey().endsWith("-" + place.partition() + "/partition.metadata"))
+              .map(
+                  file ->
+                      new String(Objects.requireNonNull(file.getValue()), StandardCharsets.UTF_8))
+              .anyMatch(text -> text.contains(place.topicId().toString()));
     }
   }
 
@@ -167,7 +173,10 @@ final class Machine implements SimulatedNode.Startup {
     return node.isRunning() && run().stage() == BrokerRun.Stage.SERVING && !run().hasDiverged();
   }
 
-  /** Whether the stopped broker has a log of the partition. A power cut can undo an erasure. */
+  /**
+   * Whether the stopped broker has a log of the partition. A power cut can undo an erasure, and a
+   * run lists no log of a disk that was too full to open.
+   */
   boolean hasLog(Place place) {
     return run().hadLogAtEnd(place) || copy().hasLog(place);
   }
