@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Pattern;
 
 /**
  * Stores fetch responses as objects, and reads them back. An object is the encrypted frame of one
@@ -25,6 +26,8 @@ final class RelayObjects {
    */
   static final int MAX_BYTES = 8 << 20;
 
+  private static final Pattern KEY = Pattern.compile(PREFIX + "\\d+/[\\w-]{22}");
+
   private final RelayContext context;
 
   RelayObjects(RelayContext context) {
@@ -33,6 +36,11 @@ final class RelayObjects {
 
   static String prefixOf(int leaderId) {
     return PREFIX + leaderId + "/";
+  }
+
+  /** The directory may also hold a user's files, or the prefix of another cluster. */
+  static boolean isRelayKey(String key) {
+    return KEY.matcher(key).matches();
   }
 
   /** The caller keeps the response, and may release it at any time. */

@@ -102,16 +102,18 @@ final class RelaySweeper {
         .list(prefix, after)
         .thenCompose(
             page -> {
-              List<String> keys = page.stream().map(ListedObject::key).toList();
+              List<String> keys =
+                  page.stream().map(ListedObject::key).filter(RelayObjects::isRelayKey).toList();
               listed.addAll(keys);
               List<String> old = keys.stream().filter(listedBefore::contains).toList();
               CompletableFuture<Void> deleted =
                   old.isEmpty()
                       ? CompletableFuture.completedFuture(null)
                       : context.objects().deleteAllVersions(old);
-              return keys.isEmpty() || listed.size() >= MAX_KEYS
+              return page.isEmpty() || listed.size() >= MAX_KEYS
                   ? deleted
-                  : deleted.thenCompose(done -> sweep(prefix, keys.get(keys.size() - 1), listed));
+                  : deleted.thenCompose(
+                      done -> sweep(prefix, page.get(page.size() - 1).key(), listed));
             });
   }
 }

@@ -251,6 +251,18 @@ class RelayTest {
   }
 
   @Test
+  void objectsThatTheRelayHasNotNamed_stay_evenInItsDirectory() {
+    List<String> foreign =
+        List.of("relay/1/notes.txt", "relay/cluster/owners/1", "relay/topics/orders/0/segment");
+    foreign.forEach(key -> store.overwrite(key, new byte[1]));
+    fetch();
+
+    time.runFor(2 * RelaySweeper.PASSES_PER_CYCLE * RelaySweeper.INTERVAL_NANOS);
+
+    assertThat(store.keys()).isEqualTo(foreign);
+  }
+
+  @Test
   void objectsOfABrokerThatIsGone_areDeletedByAnother() {
     time.runFor(35 * SECOND);
     fetch();
