@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 
@@ -46,7 +47,11 @@ final class S3Deletions {
 
   /** Needs further permissions only if the bucket keeps versions, or once did. */
   void deleteAllVersions(List<String> keys) throws StoreException {
-    String version = versionOfFirstObject(keys);
+    HeadObjectResponse first = firstObject(keys);
+    if (first == null) {
+      return; // a plain deletion would leave delete markers
+    }
+    String version = first.versionId();
     if (version == null) {
       delete(keys);
       return;
@@ -62,16 +67,12 @@ final class S3Deletions {
     }
   }
 
-  /** Null if the store names no version, or if all the objects are gone. */
-  private @Nullable String versionOfFirstObject(List<String> keys) throws StoreException {
+  /** Null if all the objects are gone. */
+  private @Nullable HeadObjectResponse firstObject(List<String> keys) throws StoreException {
     for (String key : keys) {
       try {
-        return calls
-            .call(
-                "s3:GetObject",
-                key,
-                s3 -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
-            .versionId();
+        return calls.call(
+            "s3:GetObject", key, s3 -> s3.headObject(head -> head.bucket(bucket).key(root + key)));
       } catch (StoreException e) {
         if (!StoreException.isMissing(e)) {
           throw e;

@@ -110,6 +110,7 @@ class S3BucketTest extends BucketContract {
           .hasMessageContaining("s3:ListBucketVersions");
       proxy.faults(request -> Fault.NONE);
       versioned.deleteAllVersions(old);
+      versioned.deleteAllVersions(old); // as another broker that has listed the same objects
 
       var left = s3.listObjectVersions(list -> list.bucket("versioned"));
       assertThat(left.versions())
