@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,12 @@ public interface LeaderEndpoint extends AutoCloseable {
 
   /** Asks the leader to answer a fetch now. Does nothing if it has been answered. */
   void endWait(FetchRequest inFlight);
+
+  /** How long partitions that are ready wait for the flush of others, to share a fetch. */
+  @Internal
+  default int graceMs() {
+    return 20;
+  }
 
   /** Closes the connection; what is in flight fails. */
   @Override

@@ -57,9 +57,6 @@ public final class ReplicaFetcher {
    */
   private static final int WARN_AFTER_FAILURES = 3;
 
-  /** How long partitions that are ready wait for the flush of others. */
-  private static final int GRACE_MS = 20;
-
   private static final long IDLE_CHECK_NANOS = 1_000_000_000;
 
   /** Limits the CPU that idle partitions use when they wake up one after the other. */
@@ -268,7 +265,7 @@ public final class ReplicaFetcher {
                 graceOver = true;
                 sendIfWorthwhile();
               },
-              TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
+              TimeUnit.MILLISECONDS.toNanos(endpoint.graceMs()));
     }
   }
 

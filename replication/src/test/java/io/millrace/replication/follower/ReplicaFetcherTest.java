@@ -51,6 +51,12 @@ class ReplicaFetcherTest {
     boolean breaks;
     boolean closed;
     int endedWaits;
+    int graceMs = LeaderEndpoint.super.graceMs();
+
+    @Override
+    public int graceMs() {
+      return graceMs;
+    }
 
     @Override
     public CompletableFuture<FetchResponse> fetch(FetchRequest request) {
@@ -696,6 +702,27 @@ class ReplicaFetcherTest {
     run();
 
     assertThat(targets.get(7).taken + next.taken).isZero();
+  }
+
+  @Test
+  void endpointWithSlowRounds_keepsThePartitionsInOneFetch_despiteASlowFlush() {
+    leader.graceMs = 100;
+    Target slow = slowBesideAnother();
+    leader.answers.forEach(answer -> answer.complete(NO_NEWS));
+    run();
+    int asked = leader.asked.size();
+    int endedWaits = leader.endedWaits;
+
+    leader.answer.complete(newsOf(0, 1));
+    run();
+    clock.advanceMillis(60);
+    run();
+    slow.flush();
+    run();
+
+    assertThat(leader.asked).hasSize(asked + 1);
+    assertThat(leader.lastAsked()).containsExactlyInAnyOrder(0, 1);
+    assertThat(leader.endedWaits).isEqualTo(endedWaits);
   }
 
   @Test

@@ -18,6 +18,12 @@ final class RelayEndpoint implements LeaderEndpoint {
   private static final FetchResponse ASK_AGAIN =
       FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build();
 
+  /**
+   * Long enough to flush a large response. A partition that misses a fetch ends the leader's wait,
+   * which makes the response small, and then has to wait for the upload and the download.
+   */
+  private static final int GRACE_MS = 100;
+
   private final int leaderId;
   private final LeaderEndpoint direct;
   private final RelayObjects objects;
@@ -60,6 +66,11 @@ final class RelayEndpoint implements LeaderEndpoint {
     if (sent != null) {
       direct.endWait(sent);
     }
+  }
+
+  @Override
+  public int graceMs() {
+    return GRACE_MS;
   }
 
   @Override
