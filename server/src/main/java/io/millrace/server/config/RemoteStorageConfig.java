@@ -110,7 +110,7 @@ public record RemoteStorageConfig(
           "remote.relay.min.bytes",
           290_000,
           1,
-          4 << 20,
+          2 << 20, // a leader stops gathering records at this size
           "Smallest fetch response that goes through the relay. At the default, the requests to S3 cost as much as the traffic between zones.");
 
   static List<ConfigKey<?>> keys() {
