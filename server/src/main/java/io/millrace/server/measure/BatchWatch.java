@@ -27,7 +27,7 @@ final class BatchWatch {
   private static final long SILENCE_NANOS = 4 * PERIOD_NANOS;
   private static final int MIN_REQUESTS = 20;
 
-  /** Below this, even batches are single records. */
+  /** Smaller batches of equal size are probably single records, and not full batches. */
   private static final int MIN_BATCH_BYTES = 4 << 10;
 
   /** From here on, a partition takes more than 1 MB/s. */
