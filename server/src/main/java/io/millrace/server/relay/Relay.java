@@ -90,6 +90,17 @@ public final class Relay implements AutoCloseable {
     String broker = "Broker " + context.nodeId() + " ";
     Consumer<String> stopped = why -> out.accept(Check.RELAY_STOPPED.found(node, broker + why));
     uploader.lastingFailure().ifPresent(stopped);
+    if (uploader.hasLastingBacklog()) {
+      out.accept(
+          Check.RELAY_STOPPED
+              .found(
+                  node,
+                  broker
+                      + "has sent most records directly for a minute, because they arrive faster than the store passes them on")
+              .withAdvice(
+                  "Raise num.replica.fetchers, and give busy topics more partitions. Also check whether the store is slow.",
+                  "millrace storage check FILE"));
+    }
     downloads.values().forEach(calls -> calls.lastingFailure().ifPresent(stopped));
     sweeper
         .lastingFailure()

@@ -30,6 +30,7 @@ final class RelayUploader {
   private final RelayContext context;
   private final RelayObjects objects;
   private final GuardedCalls uploads;
+  private final BacklogWatch backlog;
   private final Runnable afterUpload;
   private final Map<Outcome, LongAdder> bytes = new EnumMap<>(Outcome.class);
 
@@ -40,6 +41,7 @@ final class RelayUploader {
     this.context = context;
     this.objects = objects;
     this.uploads = new GuardedCalls(context, "upload fetch responses");
+    this.backlog = new BacklogWatch(context.clock());
     this.afterUpload = afterUpload;
     for (Outcome outcome : Outcome.values()) {
       bytes.put(outcome, new LongAdder());
@@ -80,6 +82,7 @@ final class RelayUploader {
 
   private FetchResponse counted(Outcome outcome, long size, FetchResponse response) {
     requireNonNull(bytes.get(outcome)).add(size);
+    backlog.count(size, outcome == Outcome.BACKLOG);
     return response;
   }
 
@@ -101,5 +104,9 @@ final class RelayUploader {
 
   Optional<String> lastingFailure() {
     return uploads.lastingFailure();
+  }
+
+  boolean hasLastingBacklog() {
+    return backlog.isLasting();
   }
 }

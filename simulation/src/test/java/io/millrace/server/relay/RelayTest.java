@@ -207,6 +207,20 @@ class RelayTest {
   }
 
   @Test
+  void backlog_isReportedOnlyWhileItKeepsMostRecordsFromTheStore() {
+    wire.hasBacklog = true;
+    fetchFor(40);
+    assertThat(findings(leader)).isEmpty();
+
+    fetchFor(25);
+    assertThat(findings(leader)).singleElement().matches(found -> found.is(Check.RELAY_STOPPED));
+
+    wire.hasBacklog = false;
+    fetchFor(30);
+    assertThat(findings(leader)).isEmpty();
+  }
+
+  @Test
   void finding_endsWhenNothingUsesTheRelayAnyMore() {
     store.faults((operation, key) -> operation == Operation.GET ? Fault.DENY : Fault.NONE);
     for (int i = 0; i < 10; i++) {
