@@ -43,10 +43,20 @@ final class Copies {
     onErased = listener;
   }
 
-  private void fileErased(String path, Set<String> keys, boolean isWholeLog) {
-    if (!isWholeLog) { // a move relies on the new replica instead
-      inStore(
+  private void fileErased(DiskRecords disk, String path, Set<String> keys, boolean isWholeLog) {
+    if (!isWholeLog && store.isPresent()) { // a move relies on the new replica instead
+      Set<String> gone = new HashSet<>(keys);
+      // A truncation relies on the copy that it has set aside.
+      disk.inSegments(
+          false,
           keys::contains,
+          (key, file) -> {
+            if (file.contains("/stray.")) {
+              gone.remove(key);
+            }
+          });
+      inStore(
+          gone::contains,
           (key, name) -> reliedOn.computeIfAbsent(name, any -> new HashSet<>()).add(key));
     }
     onErased.accept(path, keys);

@@ -23,7 +23,7 @@ final class DiskRecords implements SimulatedStorage.Observer {
     /**
      * @param isWholeLog whether the file goes with its directory, as after a move
      */
-    void erased(String path, Set<String> keys, boolean isWholeLog);
+    void erased(DiskRecords disk, String path, Set<String> keys, boolean isWholeLog);
   }
 
   private record Spot(String file, int position) {}
@@ -63,7 +63,7 @@ final class DiskRecords implements SimulatedStorage.Observer {
       Set<String> keys = new TreeSet<>();
       batches.find(bytes, key -> true, (key, at) -> keys.add(key));
       journal.keySet().removeAll(keys);
-      onErased.erased(disk.describe() + "/" + path, keys, isWholeLog);
+      onErased.erased(this, disk.describe() + "/" + path, keys, isWholeLog);
     }
   }
 
