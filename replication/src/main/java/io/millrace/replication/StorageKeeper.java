@@ -9,6 +9,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.MetadataImage;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -117,10 +118,21 @@ public final class StorageKeeper {
             registry.offlineReplicas());
     if (!now.equals(self.storage())) {
       tell(epoch, now);
-    } else if (now.failedDirectories() > 0) {
+    }
+    // Replicas can come and go faster than the reports, so an exact match may never come.
+    if (now.failedDirectories() > 0 && showsAllFailures(self.storage(), now)) {
       openWhatHasRoom();
     }
     registry.repair();
+  }
+
+  private static boolean showsAllFailures(BrokerStorage stored, BrokerStorage now) {
+    return stored.failedDirectories() == now.failedDirectories()
+        && now.offlineReplicas().entrySet().stream()
+            .allMatch(
+                topic ->
+                    Set.copyOf(stored.offlineReplicas().getOrDefault(topic.getKey(), List.of()))
+                        .containsAll(topic.getValue()));
   }
 
   private void tell(long epoch, BrokerStorage now) {
