@@ -334,6 +334,13 @@ public interface PartitionLog {
    */
   void takeOutOfService(String reason);
 
+  /**
+   * Marks a compacted log as damaged if its recovery has found a gap before the last batch, where
+   * no compaction has been. Only a mirror gets such gaps. Call it before the log's first role.
+   */
+  @Internal
+  default void rejectUnexplainedGap() {}
+
   /** Takes this log out of service and marks all of it as damaged, so that it is copied again. */
   default void markOutdated(String reason) {
     takeOutOfService(reason);

@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogRecoveryTest {
 
@@ -170,24 +173,47 @@ final class LogRecoveryTest {
     assertThat(fixture.log.logEndOffset()).isEqualTo(2);
   }
 
-  @Test
-  void damagedBaseOffsetOfTheLastBatch_isDamageUnlessTheTopicIsCompacted() throws IOException {
-    for (String policy : List.of("delete", "compact")) {
-      LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);
-      fixture.append("a");
-      long size = fixture.log.sizeInBytes();
-      fixture.append("b");
-      fixture.append("c");
-      fixture.disk.corrupt(FIRST_SEGMENT, 2 * size + 7); // offset 2 becomes 3
+  @ParameterizedTest
+  @CsvSource({"delete, 3, true", "compact, 2, true", "compact, 3, false"})
+  void gapBeforeTheLastBatch_isDamageUnlessACompactionHasReachedIt(
+      String policy, long compactedEnd, boolean isDamage) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);
+    fixture.append("a");
+    long size = fixture.log.sizeInBytes();
+    fixture.append("b");
+    fixture.log.followCompactedEnd(compactedEnd);
+    fixture.append("c");
+    fixture.disk.corrupt(FIRST_SEGMENT, 2 * size + 7); // offset 2 becomes 3
 
-      fixture.killAndReopen();
+    fixture.killAndReopen();
+    fixture.log.rejectUnexplainedGap();
 
-      if (policy.equals("compact")) {
-        assertThat(fixture.log.damage()).isNull();
-      } else {
-        assertThat(fixture.log.damage()).contains("no offset 2 before its last batch");
-      }
+    if (isDamage) {
+      assertThat(fixture.log.damage()).contains("no offset 2 before its last batch");
+    } else {
+      assertThat(fixture.log.damage()).isNull();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedBaseOffsetOfTheLastBatch_isStillFound_afterARunThatNeverUsedTheLog(
+      boolean stopsCleanly) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.append("a");
+    fixture.disk.corrupt(FIRST_SEGMENT, 7); // offset 0 becomes 1
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+    fixture.clock.advanceMillis(10_000); // lets the checkpoint be written
+    fixture.run();
+
+    if (stopsCleanly) {
+      fixture.stopAndReopen();
+    } else {
+      fixture.killAndReopen();
+    }
+
+    assertThat(fixture.log.damage()).contains("no offset 0 before its last batch");
   }
 
   @Test

@@ -21,13 +21,14 @@ final class CompactedGaps {
     long end = 0;
     long next = data.position().fetchOffset();
     for (RecordBatch batch : data.records().batches()) {
+      if (batch.baseOffset() > next && batch.baseOffset() <= data.highWatermark()) {
+        end = batch.baseOffset();
+      }
       if (batch.lastOffset() >= data.highWatermark()) {
         break;
       }
       if (batch.recordCount() <= batch.lastOffset() - batch.baseOffset()) {
         end = batch.lastOffset() + 1;
-      } else if (batch.baseOffset() > next) {
-        end = batch.baseOffset();
       }
       next = batch.lastOffset() + 1;
     }

@@ -537,7 +537,11 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private PartitionLog logOf(TopicPartitionId id, boolean isNew) {
-    return logs.getOrCreate(id, context.topicConfigs().logConfig(id.topic()), isNew);
+    PartitionLog log = logs.getOrCreate(id, context.topicConfigs().logConfig(id.topic()), isNew);
+    if (!context.image().get().links().mirrors().containsKey(id.topicId())) {
+      log.rejectUnexplainedGap();
+    }
+    return log;
   }
 
   /** Replaces a replica whose log is out of service with a replica on a new log. */

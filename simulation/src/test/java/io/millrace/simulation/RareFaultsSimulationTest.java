@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.UndeleteTopic;
@@ -11,6 +12,7 @@ import io.millrace.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,6 +236,34 @@ class RareFaultsSimulationTest {
           incident.start(1);
           incident.await(
               "a set-aside log", () -> !incident.life.machine(1).node.setAsideLogs().isEmpty());
+        });
+  }
+
+  @Test
+  void fullDisk_isOpenedAgain_whileOneOfItsReplicasComesAndGoes() {
+    play(
+        incident -> {
+          SimulatedNode node = incident.life.machine(1).node;
+          incident.create(1, 2, 1);
+          incident.write(1);
+          SimulatedStorage disk = node.disks().get(incident.diskOf(1));
+          disk.fillUpTo(0);
+          for (int i = 0; i < 1_000 && node.logManager().offlineDirectories().isEmpty(); i++) {
+            incident.write(1);
+          }
+          assertThat(node.logManager().offlineDirectories()).isNotEmpty();
+
+          for (int step = 0; step < 30; step++) {
+            List<Integer> replicas = step % 2 == 0 ? List.of(2) : List.of(2, 1);
+            var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, replicas);
+            incident.life.cluster.ask(new AlterPartitionReassignments(List.of(move), true));
+            incident.life.cluster.time().runFor(TimeUnit.MILLISECONDS.toNanos(500));
+            if (step == 3) {
+              disk.free();
+            }
+          }
+
+          assertThat(node.logManager().offlineDirectories()).isEmpty();
         });
   }
 

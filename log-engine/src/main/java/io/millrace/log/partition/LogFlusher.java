@@ -88,7 +88,8 @@ final class LogFlusher {
     state.settleSwap();
     log.writeStaged();
     Segment active = state.segments.active();
-    Segment.IndexBytes index = active.seal();
+    // An index would confirm a base offset that may be damaged.
+    Segment.IndexBytes index = state.gapBeforeEnd < 0 ? active.seal() : null;
     if (index != null) {
       state.unit.segmentSealed(active, index);
     }

@@ -73,6 +73,9 @@ public final class LogState {
    */
   long gapBeforeEnd;
 
+  /** The same offset, once it has turned out to lie after the compacted part of a compacted log. */
+  long unexplainedGap = -1;
+
   /** Whether segments from before a rebuild are kept; see {@link FormerSegments}. */
   volatile boolean hasFormerSegments;
 

@@ -843,8 +843,23 @@ public final class SegmentedLog implements PartitionLog {
     }
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
+    if (!config.compaction().enabled()) {
+      rejectGap(gap);
+    } else if (gap >= compactedEnd()) {
+      state.unexplainedGap = gap;
+    }
+  }
+
+  @Internal
+  @Override
+  public void rejectUnexplainedGap() {
+    rejectGap(state.unexplainedGap);
+    state.unexplainedGap = -1;
+  }
+
+  private void rejectGap(long gap) {
     LogDamage known = state.damage; // A rebuild must begin at the earliest damage.
-    if (gap >= 0 && !config.compaction().enabled() && (known == null || gap < known.offset())) {
+    if (gap >= 0 && (known == null || gap < known.offset())) {
       repair.damageFound(
           new LogDamage(gap, state.path() + " has no offset " + gap + " before its last batch"));
     }
@@ -853,6 +868,10 @@ public final class SegmentedLog implements PartitionLog {
   /** The entry of this log for the next checkpoint. */
   public OffsetsCheckpoint.Entry checkpointEntry() {
     long end = Math.min(state.flushedEnd, state.truncation.recoveryPointLimit());
+    long gap = state.gapBeforeEnd;
+    if (gap >= 0) { // The next start must find a gap that nobody has judged yet.
+      end = Math.min(end, Math.max(gap, logStartOffset()));
+    }
     state.checkpointedEnd = Math.max(state.checkpointedEnd, end);
     return entryUpTo(end);
   }
