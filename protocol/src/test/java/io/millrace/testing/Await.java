@@ -3,6 +3,7 @@ package io.millrace.testing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * test. An assertion that keeps failing is a finding.
  */
 public final class Await {
-  private static final Duration USUAL_LIMIT = Duration.ofSeconds(60);
+  public static final Duration USUAL_LIMIT = Duration.ofSeconds(60);
   private static final List<Class<?>> ANY_FAILURE = List.of(Exception.class, AssertionError.class);
 
   /** Code that throws an AssertionError until the awaited state is reached. */
@@ -92,6 +93,11 @@ public final class Await {
           assertions.check();
           return true;
         });
+  }
+
+  /** Waits for a future. A failure or a timeout is the cause of a CompletionException. */
+  public static <T> T await(CompletableFuture<T> future) {
+    return future.orTimeout(USUAL_LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private static void poll(

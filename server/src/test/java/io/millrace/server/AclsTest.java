@@ -19,6 +19,7 @@ import static io.millrace.server.GuardedNode.transaction;
 import static io.millrace.server.Messages.NULL;
 import static io.millrace.server.Messages.errorsOf;
 import static io.millrace.server.Messages.valuesOf;
+import static io.millrace.testing.Await.await;
 import static org.apache.kafka.common.resource.PatternType.MATCH;
 import static org.apache.kafka.common.resource.PatternType.PREFIXED;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
@@ -52,7 +53,7 @@ import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.identity.AuditLines;
 import io.millrace.testing.Await;
@@ -174,10 +175,9 @@ class AclsTest {
             .clientSoftwareName("apache-kafka-java")
             .clientSoftwareVersion("4.4.0")
             .build();
-    TestNodes.await(client.send(greeting, Duration.ofMinutes(1)));
+    await(client.send(greeting, Duration.ofMinutes(1)));
 
-    var answer =
-        TestNodes.await(client.send(request, MetadataResponse.class, Duration.ofMinutes(1)));
+    var answer = await(client.send(request, MetadataResponse.class, Duration.ofMinutes(1)));
 
     assertThat(answer.topics()).extracting(one -> one.name()).containsExactly(TOPIC);
     assertThat(errorsOf(broker.send(request))).contains(REFUSED, ErrorCode.UNKNOWN_TOPIC_ID);
@@ -250,7 +250,7 @@ class AclsTest {
     assertThat(valuesOf(broker.send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()), "topic"))
         .containsExactly(TOPIC);
     Connection peer = broker.connect("alice", "broker-2" + HangingTransactions.CLIENT_ID_SUFFIX);
-    assertThat(errorsOf(TestNodes.await(peer.send(list, Duration.ofMinutes(1)))))
+    assertThat(errorsOf(await(peer.send(list, Duration.ofMinutes(1)))))
         .containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   }
 
@@ -359,7 +359,7 @@ class AclsTest {
   void tokenOfAnotherUser_isListedOnlyWithPermission() {
     Connection bob = broker.connect("bob", "test");
     var token =
-        TestNodes.await(
+        await(
             bob.send(
                 CreateDelegationTokenRequest.builder().build(),
                 CreateDelegationTokenResponse.class,
@@ -519,8 +519,7 @@ class AclsTest {
     Connection forger = broker.connect("alice", "x) as User:bob");
     try (AuditLines lines = new AuditLines()) {
       broker.send(ApiKey.DELETE_RECORDS, Map.of());
-      TestNodes.await(
-          forger.send(AclMessages.createRequest(List.of(topic(READ))), Duration.ofMinutes(1)));
+      await(forger.send(AclMessages.createRequest(List.of(topic(READ))), Duration.ofMinutes(1)));
       broker.send(
           ApiKey.INCREMENTAL_ALTER_CONFIGS,
           Map.of(
@@ -556,16 +555,15 @@ class AclsTest {
 
   @Test
   void restartedBroker_enforcesItsAclsFromTheFirstRequest(@TempDir Path directory) {
-    Properties properties = TestNodes.cluster(directory, 1).get(0);
+    Properties properties = EmbeddedCluster.plan(directory, 1).get(0);
     properties.setProperty("authorizer.class.name", "standard");
     properties.setProperty("allow.everyone.if.no.acl.found", "true");
-    int port;
-    try (Node node = TestNodes.start(properties)) {
-      port = node.port();
-      GroupCalls.send(node, AclMessages.createRequest(List.of(cluster(CREATE))));
-    }
+    EmbeddedCluster restarted = EmbeddedCluster.start(List.of(properties));
+    int port = restarted.node(1).port();
+    GroupCalls.send(restarted.node(1), AclMessages.createRequest(List.of(cluster(CREATE))));
+    restarted.stop(1);
 
-    CompletableFuture<Node> starting = Node.start(NodeConfig.from(properties));
+    CompletableFuture<Node> starting = restarted.begin(1);
     CompletableFuture<ResponseMessage> first = new CompletableFuture<>();
     Await.awaitTrue(
         () ->
@@ -578,7 +576,7 @@ class AclsTest {
                 .thenAccept(first::complete)
                 .handle((done, failure) -> failure == null)
                 .join());
-    TestNodes.await(starting).close();
+    await(starting).close();
 
     assertThat(errorsOf(first.join())).containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   }

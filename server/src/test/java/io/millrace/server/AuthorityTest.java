@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -70,21 +71,19 @@ import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.record.RecordBatchBuilder;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.StoredRecord;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateRecordCodec;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -145,28 +144,26 @@ class AuthorityTest {
           ApiKey.DESCRIBE_PRODUCERS);
 
   @TempDir static Path directory;
-  private static final List<Node> nodes = new ArrayList<>();
+  private static EmbeddedCluster cluster;
   private static final NetworkLoops loops = new NetworkLoops("test", 1);
 
   @BeforeAll
   static void start() {
-    List<Properties> configs = TestNodes.cluster(directory, 2);
-    var starting = configs.stream().map(config -> Node.start(NodeConfig.from(config))).toList();
-    starting.forEach(node -> nodes.add(TestNodes.await(node)));
+    cluster = EmbeddedCluster.start(EmbeddedCluster.plan(directory, 2));
   }
 
   @AfterAll
   static void stop() {
     loops.close();
-    nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
-    nodes.clear();
+    cluster.close();
   }
 
   @Test
   void wrongBrokerError_takesPrecedenceOverOtherErrors() {
     // given
     Connection follower = connect(otherThan(awaitLeader()));
-    Connection noCoordinator = connect(otherThan(GroupCalls.awaitCoordinator(nodes, GROUP)));
+    Connection noCoordinator =
+        connect(otherThan(GroupCalls.awaitCoordinator(cluster.running(), GROUP)));
     Uuid topicId = topic().id();
     Map<ApiKey, RequestMessage> toPartition = new EnumMap<>(ApiKey.class);
     toPartition.put(ApiKey.PRODUCE, tooLargeProduce(topicId));
@@ -191,8 +188,7 @@ class AuthorityTest {
               toPartition.containsKey(key) ? toPartition.get(key) : toCoordinator.get(key),
               key + " is new: add an invalid request, or add it to NEED_NO_AUTHORITY");
       Connection wrong = toPartition.containsKey(key) ? follower : noCoordinator;
-      List<ErrorCode> errors =
-          Messages.errorsOf(TestNodes.await(wrong.send(request, Duration.ofSeconds(9))));
+      List<ErrorCode> errors = Messages.errorsOf(await(wrong.send(request, Duration.ofSeconds(9))));
       assertThat(errors).as("errors of %s", key).isNotEmpty().allMatch(ErrorCode::isRetriable);
     }
   }
@@ -420,22 +416,22 @@ class AuthorityTest {
   // ---- nodes
 
   private static TopicImage topic() {
-    return Objects.requireNonNull(nodes.get(0).image().topics().topic(TOPIC));
+    return Objects.requireNonNull(cluster.node(1).image().topics().topic(TOPIC));
   }
 
   private static Connection connect(Node node) {
-    return TestNodes.await(
+    return await(
         Connection.connect(loops, "localhost", node.port(), ConnectionConfig.withClientId("test")));
   }
 
   private static Node otherThan(Node node) {
-    return nodes.get(0) == node ? nodes.get(1) : nodes.get(0);
+    return cluster.node(1) == node ? cluster.node(2) : cluster.node(1);
   }
 
   /** Creates the topic, and waits until both nodes know their roles. */
   private static Node awaitLeader() {
-    Connection any = connect(nodes.get(0));
-    TestNodes.await(
+    Connection any = connect(cluster.node(1));
+    await(
         any.send(
             CreateTopicsRequest.builder()
                 .timeoutMs(10_000)
@@ -449,10 +445,10 @@ class AuthorityTest {
                 .build(),
             Duration.ofSeconds(20)));
     Await.awaitTrue(
-        () -> nodes.stream().allMatch(node -> node.image().topics().topic(TOPIC) != null));
+        () ->
+            cluster.running().stream()
+                .allMatch(node -> node.image().topics().topic(TOPIC) != null));
     PartitionImage partition = topic().partitions().get(0);
-    return partition.leader() == nodes.get(0).config().quorum().nodeId()
-        ? nodes.get(0)
-        : nodes.get(1);
+    return cluster.node(partition.leader());
   }
 }

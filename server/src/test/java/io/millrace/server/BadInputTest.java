@@ -8,6 +8,7 @@ import io.millrace.protocol.codec.WireReader;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.MessageRegistry;
 import io.millrace.protocol.message.ProduceResponse;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -41,7 +42,7 @@ class BadInputTest {
 
   @BeforeAll
   static void start() throws IOException {
-    node = TestNodes.start(TestNodes.single(directory));
+    node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory));
     // The first metadata request creates the topic for the malformed batches.
     exchange(metadataRequest("victim"));
   }

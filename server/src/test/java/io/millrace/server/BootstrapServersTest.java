@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.image.BrokerImage;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,13 +26,12 @@ class BootstrapServersTest {
   @Test
   void listedControllers_formOneClusterAndRejoinItAfterARestart() {
     // given
-    List<Properties> three = TestNodes.cluster(directory, 3);
+    List<Properties> three = EmbeddedCluster.plan(directory, 3);
     three.forEach(BootstrapServersTest::withoutVoters);
 
     // when
-    List<CompletableFuture<Node>> starts =
-        three.stream().map(NodeConfig::from).map(Node::start).toList();
-    List<Node> nodes = starts.stream().map(TestNodes::await).toList();
+    EmbeddedCluster cluster = EmbeddedCluster.start(three);
+    List<Node> nodes = cluster.running();
 
     // then
     assertThat(nodes.stream().map(node -> node.image().cluster().clusterId()).distinct())
@@ -43,22 +41,22 @@ class BootstrapServersTest {
         .containsExactly(1, 2, 3);
 
     // when two of them start again without the third
-    nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
-    CompletableFuture<Node> one = Node.start(NodeConfig.from(three.get(0)));
-    Node two = TestNodes.start(three.get(1));
+    cluster.stopTogether(cluster.ids());
+    cluster.launch(List.of(1, 2));
+    Node two = cluster.node(2);
 
     // then
     assertThat(two.image().cluster().clusterId())
         .isEqualTo(nodes.get(0).image().cluster().clusterId());
-    List.of(TestNodes.await(one).stop(), two.stop()).forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
   void controllerThatStartsLater_joinsAsANonVotingBroker() {
     List<Properties> two = joiningTheFirst(2);
 
-    try (Node one = TestNodes.start(two.get(0));
-        Node other = TestNodes.start(two.get(1))) {
+    try (Node one = EmbeddedCluster.startNode(two.get(0));
+        Node other = EmbeddedCluster.startNode(two.get(1))) {
       assertThat(other.image().cluster().clusterId()).isEqualTo(one.image().cluster().clusterId());
       assertThat(other.config().quorum().voters())
           .extracting(QuorumConfig.Voter::nodeId)
@@ -68,11 +66,8 @@ class BootstrapServersTest {
 
   @Test
   void broker_restartsWhileItsOnlyBootstrapServerIsDown() {
-    List<Properties> three = TestNodes.cluster(directory, 3);
-    List<Node> voters =
-        three.stream().map(NodeConfig::from).map(Node::start).toList().stream()
-            .map(TestNodes::await)
-            .toList();
+    List<Properties> three = EmbeddedCluster.plan(directory, 3);
+    EmbeddedCluster voters = EmbeddedCluster.start(three);
     Properties broker = new Properties();
     broker.setProperty("node.id", "4");
     broker.setProperty("listeners", "PLAINTEXT://localhost:0");
@@ -80,15 +75,13 @@ class BootstrapServersTest {
     broker.setProperty(
         "controller.quorum.bootstrap.servers",
         three.get(0).getProperty("controller.quorum.voters").split("[@,]", -1)[1]);
-    try {
-      TestNodes.start(broker).close();
-      voters.get(0).close();
+    try (voters) {
+      EmbeddedCluster.startNode(broker).close();
+      voters.stop(1);
 
-      try (Node again = TestNodes.start(broker)) {
+      try (Node again = EmbeddedCluster.startNode(broker)) {
         assertThat(again.image().cluster().isActive(4)).isTrue();
       }
-    } finally {
-      voters.stream().map(Node::stop).toList().forEach(TestNodes::await);
     }
   }
 
@@ -98,15 +91,15 @@ class BootstrapServersTest {
     two.get(0).setProperty("log.retention.hours", "-1");
     two.get(0).setProperty("log.cleanup.policy", "delete"); // the default
 
-    try (Node one = TestNodes.start(two.get(0))) {
+    try (Node one = EmbeddedCluster.startNode(two.get(0))) {
       for (int start = 0; start < 2; start++) {
-        assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+        assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
             .hasMessageEndingWith("with these values or others: log.retention.ms=-1");
       }
       assertThat(one.image().cluster().broker(2)).isNull();
 
       two.get(1).setProperty("log.retention.ms", "-1");
-      TestNodes.start(two.get(1)).close();
+      EmbeddedCluster.startNode(two.get(1)).close();
     }
   }
 
@@ -115,9 +108,9 @@ class BootstrapServersTest {
     List<Properties> three = joiningTheFirst(3);
     three.get(1).setProperty("log.retention.bytes", "50000000000");
 
-    try (Node one = TestNodes.start(three.get(0));
-        Node two = TestNodes.start(three.get(1));
-        Node third = TestNodes.start(three.get(2))) {
+    try (Node one = EmbeddedCluster.startNode(three.get(0));
+        Node two = EmbeddedCluster.startNode(three.get(1));
+        Node third = EmbeddedCluster.startNode(three.get(2))) {
       assertThat(List.of(one, two, third))
           .allMatch(node -> third.image().cluster().isActive(node.config().quorum().nodeId()));
     }
@@ -126,8 +119,8 @@ class BootstrapServersTest {
   @Test
   void copyOfARunningBroker_doesNotTakeItsPlace() throws IOException {
     List<Properties> three = joiningTheFirst(3);
-    try (Node voter = TestNodes.start(three.get(0));
-        Node original = TestNodes.start(three.get(1))) {
+    try (Node voter = EmbeddedCluster.startNode(three.get(0));
+        Node original = EmbeddedCluster.startNode(three.get(1))) {
       BrokerImage registered = original.image().cluster().broker(2);
       Path copy = Files.createDirectories(directory.resolve("node-3"));
       Files.copy(
@@ -136,7 +129,7 @@ class BootstrapServersTest {
       three.get(2).setProperty("node.id", "2");
       three.get(2).setProperty("broker.session.timeout.ms", "1000"); // it retries twice as long
 
-      assertThatThrownBy(() -> TestNodes.start(three.get(2)))
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(three.get(2)))
           .hasMessageContaining("node.id=2 is used by the broker at");
       assertThat(voter.image().cluster().broker(2)).isEqualTo(registered);
     }
@@ -155,11 +148,12 @@ class BootstrapServersTest {
     addListener.accept(two.get(0));
     two.get(0).setProperty("broker.rack", "a");
 
-    try (Node one = TestNodes.start(two.get(0))) {
-      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+    try (Node one = EmbeddedCluster.startNode(two.get(0))) {
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
           .hasMessageContaining("all other brokers have the listener OUTSIDE");
       addListener.accept(two.get(1));
-      assertThatThrownBy(() -> TestNodes.start(two.get(1))).hasMessageContaining("broker.rack");
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
+          .hasMessageContaining("broker.rack");
       assertThat(one.image().cluster().broker(2)).isNull();
     }
   }
@@ -176,8 +170,8 @@ class BootstrapServersTest {
               + (i == 0 ? "SASL_PLAINTEXT" : "PLAINTEXT"));
     }
 
-    try (Node one = TestNodes.start(two.get(0))) {
-      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+    try (Node one = EmbeddedCluster.startNode(two.get(0))) {
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
           .hasMessageContaining("OUTSIDE uses PLAINTEXT here, but SASL_PLAINTEXT");
       assertThat(one.image().cluster().broker(2)).isNull();
     }
@@ -191,13 +185,13 @@ class BootstrapServersTest {
     two.get(0).setProperty("authorizer.class.name", "standard");
     two.get(0).setProperty("super.users", superUser);
 
-    try (Node one = TestNodes.start(two.get(0))) {
-      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+    try (Node one = EmbeddedCluster.startNode(two.get(0))) {
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
           .hasMessageEndingWith("authorizer.class.name=standard");
       assertThat(one.image().cluster().broker(2)).isNull();
 
       two.get(1).setProperty("authorizer.class.name", "standard");
-      TestNodes.start(two.get(1)).close();
+      EmbeddedCluster.startNode(two.get(1)).close();
     }
   }
 
@@ -212,8 +206,8 @@ class BootstrapServersTest {
     }
     two.get(0).setProperty("authorizer.class.name", "none");
 
-    try (Node one = TestNodes.start(two.get(0))) {
-      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+    try (Node one = EmbeddedCluster.startNode(two.get(0))) {
+      assertThatThrownBy(() -> EmbeddedCluster.startNode(two.get(1)))
           .hasMessageEndingWith("authorizer.class.name=none");
       assertThat(one.image().cluster().broker(2)).isNull();
     }
@@ -221,7 +215,7 @@ class BootstrapServersTest {
 
   /** Nodes that know only the address of the first. */
   private List<Properties> joiningTheFirst(int count) {
-    List<Properties> all = TestNodes.cluster(directory, count);
+    List<Properties> all = EmbeddedCluster.plan(directory, count);
     all.forEach(BootstrapServersTest::withoutVoters);
     String first = all.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];
     all.forEach(one -> one.setProperty("controller.quorum.bootstrap.servers", first));

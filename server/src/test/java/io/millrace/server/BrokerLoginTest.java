@@ -3,13 +3,12 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.config.InitialUser;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,7 +26,7 @@ class BrokerLoginTest {
 
   @Test
   void followers_logInAsAUserThatOneNodeCreated(@TempDir Path directory) throws Exception {
-    List<Properties> files = TestNodes.cluster(directory, 2);
+    List<Properties> files = EmbeddedCluster.plan(directory, 2);
     for (Properties file : files) {
       file.setProperty(
           "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
@@ -39,14 +38,12 @@ class BrokerLoginTest {
     files
         .get(1)
         .setProperty("sasl.initial.users", InitialUser.withPassword("broker", "secret").text());
-    List<CompletableFuture<Node>> starts =
-        files.stream().map(NodeConfig::from).map(Node::start).toList();
-    List<Node> nodes = starts.stream().map(TestNodes::await).toList();
-    Await.awaitTrue(() -> !nodes.get(0).image().credentials().users().isEmpty());
+    EmbeddedCluster cluster = EmbeddedCluster.start(files);
+    Await.awaitTrue(() -> !cluster.node(1).image().credentials().users().isEmpty());
     Map<String, Object> client =
         Map.of(
             "bootstrap.servers",
-            "localhost:" + nodes.get(0).port(),
+            "localhost:" + cluster.node(1).port(),
             "security.protocol",
             "SASL_PLAINTEXT",
             "sasl.mechanism",
@@ -54,14 +51,13 @@ class BrokerLoginTest {
             "sasl.jaas.config",
             JAAS);
 
-    try (Admin admin = Admin.create(client);
+    try (cluster;
+        Admin admin = Admin.create(client);
         var producer =
             new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
       admin.createTopics(List.of(new NewTopic("copied", 1, (short) 2))).all().get();
 
       assertThat(producer.send(new ProducerRecord<>("copied", "on both")).get().offset()).isZero();
-    } finally {
-      nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
     }
   }
 }

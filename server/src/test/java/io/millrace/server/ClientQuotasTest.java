@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ class ClientQuotasTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    node = TestNodes.start(TestNodes.single(directory));
+    node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory));
     admin = Admin.create(client("admin"));
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -13,9 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -42,37 +39,25 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterTest {
   private static final String TOPIC = "orders";
   @TempDir Path directory;
-  private List<Properties> configs = List.of();
-  private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
+  private EmbeddedCluster cluster;
 
   @BeforeEach
   void startThree() {
-    configs = TestNodes.cluster(directory, 3);
-    startAll();
+    cluster = EmbeddedCluster.start(EmbeddedCluster.plan(directory, 3));
   }
 
   @AfterEach
   void stopAll() {
-    List<CompletableFuture<Void>> stops = new ArrayList<>();
-    nodes.values().forEach(node -> stops.add(node.stop()));
-    stops.forEach(TestNodes::await);
-  }
-
-  private void add(Node node) {
-    nodes.put(node.config().quorum().nodeId(), node);
+    cluster.stopTogether(cluster.runningIds());
   }
 
   private Node any() {
-    return nodes.values().iterator().next();
+    return cluster.running().get(0);
   }
 
   private Map<String, Object> client() {
     Map<String, Object> config = new HashMap<>();
-    List<String> servers = new ArrayList<>();
-    configs.forEach(
-        properties ->
-            servers.add(
-                properties.getProperty("listeners").split(",")[0].replace("PLAINTEXT://", "")));
+    List<String> servers = cluster.ids().stream().map(cluster::address).toList();
     config.put("bootstrap.servers", String.join(",", servers));
     return config;
   }
@@ -123,7 +108,7 @@ class ClusterTest {
       assertThat(result.lowWatermarks().get(partition).get(30, TimeUnit.SECONDS).lowWatermark())
           .isEqualTo(7);
       int leader = partition().leader();
-      TestNodes.await(nodes.remove(leader).stop());
+      cluster.stop(leader);
       awaitPartition(now -> now.leader() > 0 && now.leader() != leader);
       assertThat(
               admin
@@ -205,16 +190,15 @@ class ClusterTest {
 
     // when
     int leader = partition().leader();
-    Node killed = nodes.remove(leader);
     long killedAt = System.nanoTime();
     int before = load.lastAcknowledged;
-    TestNodes.await(killed.kill());
+    cluster.kill(leader);
     awaitPartition(partition -> partition.hasLeader() && partition.leader() != leader);
     load.awaitAcknowledged(Math.max(before, load.lastAcknowledged) + 500);
     long failoverMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedAt);
 
     // then it comes back, catches up and joins
-    add(TestNodes.start(configs.get(leader - 1)));
+    cluster.restart(List.of(leader));
     awaitPartition(partition -> partition.isr().size() == 3);
     List<Integer> acknowledged = load.end();
     List<Integer> read = readAll(acknowledged.size());
@@ -229,7 +213,7 @@ class ClusterTest {
     int leader = partition().leader();
 
     // when
-    TestNodes.await(nodes.remove(leader).stop());
+    cluster.stop(leader);
 
     // then
     awaitPartition(partition -> partition.leader() != leader && partition.hasLeader());
@@ -244,23 +228,14 @@ class ClusterTest {
     load.start();
     load.awaitAcknowledged(300);
     List<Integer> acknowledged = load.end();
-    String cluster = any().image().cluster().clusterId();
+    String clusterId = any().image().cluster().clusterId();
 
     // when
     stopAll();
-    nodes.clear();
-    startAll();
+    cluster.restart(cluster.ids());
 
     // then
-    assertThat(any().image().cluster().clusterId()).isEqualTo(cluster);
+    assertThat(any().image().cluster().clusterId()).isEqualTo(clusterId);
     assertThat(readAll(acknowledged.size())).containsExactlyElementsOf(acknowledged);
-  }
-
-  private void startAll() {
-    List<CompletableFuture<Node>> starting = new ArrayList<>();
-    for (Properties properties : configs) {
-      starting.add(Node.start(NodeConfig.from(properties)));
-    }
-    starting.forEach(future -> add(TestNodes.await(future)));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ class CompactedTopicTest {
 
   @BeforeAll
   static void start() {
-    node = TestNodes.start(TestNodes.single(directory));
+    node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory));
     admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()));
   }
 

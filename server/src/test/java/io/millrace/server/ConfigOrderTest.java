@@ -10,17 +10,16 @@ import io.millrace.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsR
 import io.millrace.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
-import io.millrace.server.config.NodeConfig;
-import java.net.URI;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,21 +32,22 @@ class ConfigOrderTest {
   private static final int WRITES_AHEAD = 50;
 
   @TempDir Path directory;
-  private List<Node> nodes = List.of();
+  private EmbeddedCluster cluster;
+
+  @BeforeEach
+  void start() {
+    cluster = EmbeddedCluster.start(EmbeddedCluster.plan(directory, 3));
+  }
 
   @AfterEach
   void stopAll() {
-    nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
   void changes_takeEffectInOrder_whileTheControllerIsReplaced() throws Exception {
-    List<Properties> configs = TestNodes.cluster(directory, 3);
-    var starts = configs.stream().map(one -> Node.start(NodeConfig.from(one))).toList();
-    nodes = starts.stream().map(TestNodes::await).toList();
     int controller;
-    try (Admin admin =
-        Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + portOf(configs.get(0))))) {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)))) {
       admin
           .createTopics(
               IntStream.range(0, TOPICS)
@@ -55,13 +55,13 @@ class ConfigOrderTest {
                   .toList())
           .all()
           .get();
-      controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId() - 1;
+      controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
-    int other = (controller + 1) % nodes.size();
-    Node broker = nodes.get(other);
+    int other = controller % 3 + 1;
+    Node broker = cluster.node(other);
     long term = broker.image().term();
 
-    try (var client = new TrialConnection(portOf(configs.get(other)))) {
+    try (var client = new TrialConnection(broker.port())) {
       for (int number = 0; number < WRITES_AHEAD; number++) {
         client.send(write(number), 1);
       }
@@ -84,7 +84,7 @@ class ConfigOrderTest {
 
         client.send(write(number + WRITES_AHEAD), 1);
         if (number == TOPICS) {
-          nodes.get(controller).stop();
+          cluster.node(controller).stop();
         }
         afterElection += broker.image().term() > term ? 1 : 0;
       }
@@ -111,9 +111,5 @@ class ConfigOrderTest {
 
   private static String topicOf(int number) {
     return "t" + number % TOPICS;
-  }
-
-  private static int portOf(Properties config) {
-    return URI.create(config.getProperty("listeners").split(",", 2)[0]).getPort();
   }
 }

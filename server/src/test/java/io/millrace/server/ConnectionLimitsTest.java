@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ class ConnectionLimitsTest {
   }
 
   private static void send(MetadataClient metadata, ControllerRequest<?> request) {
-    TestNodes.await(metadata.send(request, TimeUnit.MINUTES.toNanos(1)));
+    await(metadata.send(request, TimeUnit.MINUTES.toNanos(1)));
   }
 
   private static void greet(int port) throws IOException {

@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +13,7 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.config.ControllerLoginConfig;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.sasl.ControllerLogin;
 import java.nio.file.Path;
@@ -35,13 +36,13 @@ class ControllerLoginTest {
   private static final String MECHANISM = "sasl.mechanism.controller.protocol";
   private static final String JAAS = "listener.name.controller.plain.sasl.jaas.config";
   private static NetworkLoops loops;
-  private static List<Node> nodes;
+  private static EmbeddedCluster cluster;
   private static VoterAddress voter;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
     loops = new NetworkLoops("test", 1);
-    List<Properties> files = new ArrayList<>(TestNodes.cluster(directory, 2));
+    List<Properties> files = new ArrayList<>(EmbeddedCluster.plan(directory, 2));
     Properties broker = new Properties();
     broker.putAll(
         Map.of(
@@ -56,14 +57,13 @@ class ControllerLoginTest {
             "controller.quorum.bootstrap.servers",
             files.get(0).getProperty("controller.quorum.voters").replaceAll("\\d@", "")));
     files.add(broker);
-    var starts = files.stream().map(file -> Node.start(NodeConfig.from(withLogin(file)))).toList();
-    nodes = starts.stream().map(TestNodes::await).toList();
-    voter = Advertised.controller(nodes.get(0).config());
+    cluster = EmbeddedCluster.start(files.stream().map(ControllerLoginTest::withLogin).toList());
+    voter = Advertised.controller(cluster.node(1).config());
   }
 
   @AfterAll
   static void stop() {
-    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    cluster.close();
     loops.close();
   }
 

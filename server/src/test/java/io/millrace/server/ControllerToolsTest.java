@@ -5,7 +5,7 @@ import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE_CONFIGS;
 import static io.millrace.server.Messages.errorsOf;
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,7 +22,7 @@ import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.server.config.InitialUser;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -82,12 +81,12 @@ class ControllerToolsTest {
           "configs",
           List.of());
 
-  private static List<Node> nodes;
+  private static EmbeddedCluster cluster;
   private static int port;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    Properties controller = TestNodes.single(directory.resolve("1"));
+    Properties controller = EmbeddedCluster.planNode(directory.resolve("1"));
     controller.setProperty(
         "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
     controller.setProperty("sasl.enabled.mechanisms", "PLAIN");
@@ -109,16 +108,14 @@ class ControllerToolsTest {
     controller.setProperty("process.roles", "controller");
     controller.setProperty(
         "listeners", controller.getProperty("listeners").replaceFirst(".*,", ""));
-    var starts =
-        Stream.of(controller, broker).map(file -> Node.start(NodeConfig.from(file))).toList();
-    nodes = starts.stream().map(TestNodes::await).toList();
-    port = Advertised.controller(nodes.get(0).config()).port();
+    cluster = EmbeddedCluster.start(List.of(controller, broker));
+    port = Advertised.controller(cluster.node(1).config()).port();
     List<Acl> acls =
         GUARDED.values().stream()
             .distinct()
             .map(one -> Acl.allow(Principal.user(one.name()), one, Resource.CLUSTER.literal()))
             .toList();
-    for (Node node : nodes) {
+    for (Node node : cluster.running()) {
       await(node.metadata().client().send(new CreateAcls(acls), TimeUnit.MINUTES.toNanos(1)));
     }
     Await.awaitTrue(() -> !advertised().isEmpty());
@@ -126,7 +123,7 @@ class ControllerToolsTest {
 
   @AfterAll
   static void stop() {
-    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
@@ -156,7 +153,7 @@ class ControllerToolsTest {
     for (String user :
         List.of("nobody", "node", "DESCRIBE", "ALTER", "DESCRIBE_CONFIGS", "ALTER_CONFIGS")) {
       try (var controller = connect(port, user);
-          var broker = connect(nodes.get(1).port(), user)) {
+          var broker = connect(cluster.node(2).port(), user)) {
         for (var api : GUARDED.entrySet()) {
           List<ErrorCode> errors = errorsOf(call(controller, api.getKey(), VALUES));
           // Alter includes Describe, and AlterConfigs includes DescribeConfigs.
@@ -197,7 +194,7 @@ class ControllerToolsTest {
       @TempDir Path directory) throws Exception {
     var authority = new TestAuthority("ca");
     var ofNode = authority.stores(authority.node("a", 1));
-    Properties file = TestNodes.single(directory);
+    Properties file = EmbeddedCluster.planNode(directory);
     file.putAll(ofNode);
     file.setProperty("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
     file.setProperty("ssl.client.auth", "requested");
@@ -211,7 +208,7 @@ class ControllerToolsTest {
         "sasl.jaas.config",
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=alice password=secret;");
 
-    try (Node node = TestNodes.start(file)) {
+    try (Node node = EmbeddedCluster.startNode(file)) {
       assertThat(leader(node, "SSL", authority.stores(authority.issue("CN=admin")), 60_000))
           .isEqualTo(1);
       assertThat(leader(node, "SASL_SSL", password, 60_000)).isEqualTo(1);

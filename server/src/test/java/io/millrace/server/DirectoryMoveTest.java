@@ -1,8 +1,10 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ class DirectoryMoveTest {
 
   @BeforeEach
   void configure() {
-    properties = TestNodes.single(directory.resolve("a"));
+    properties = EmbeddedCluster.planNode(directory.resolve("a"));
     properties.setProperty("log.dirs", directory.resolve("a") + "," + directory.resolve("b"));
     properties.setProperty("log.segment.bytes", "200000");
   }
@@ -55,7 +57,7 @@ class DirectoryMoveTest {
   @Test
   void replicaMovesWhileItIsWritten_withoutLosingARecord() throws Exception {
     int sent;
-    Node node = TestNodes.start(properties);
+    Node node = EmbeddedCluster.startNode(properties);
     Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
     try (Admin admin = Admin.create(client)) {
       admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
@@ -69,21 +71,18 @@ class DirectoryMoveTest {
       }
       assertThat(read(client)).isEqualTo(numbers(sent));
     } finally {
-      TestNodes.await(node.kill());
+      await(node.kill());
     }
 
-    Node restarted = TestNodes.start(properties);
-    try {
+    try (Node restarted = EmbeddedCluster.startNode(properties)) {
       client = Map.of("bootstrap.servers", "localhost:" + restarted.port());
       assertThat(read(client)).isEqualTo(numbers(sent));
-    } finally {
-      TestNodes.await(restarted.stop());
     }
   }
 
   @Test
   void deletedRecords_stayDeleted_whenTheNodeIsKilledAfterAMove() throws Exception {
-    Node node = TestNodes.start(properties);
+    Node node = EmbeddedCluster.startNode(properties);
     Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
     try (Admin admin = Admin.create(client);
         var producer =
@@ -97,15 +96,12 @@ class DirectoryMoveTest {
 
       moveToTheOther(admin);
     } finally {
-      TestNodes.await(node.kill());
+      await(node.kill());
     }
 
-    Node restarted = TestNodes.start(properties);
-    try {
+    try (Node restarted = EmbeddedCluster.startNode(properties)) {
       assertThat(read(Map.of("bootstrap.servers", "localhost:" + restarted.port())))
           .containsExactly(2, 3);
-    } finally {
-      TestNodes.await(restarted.stop());
     }
   }
 
@@ -115,7 +111,7 @@ class DirectoryMoveTest {
     Path link = Files.createSymbolicLink(directory.resolve("data"), disk);
     properties.setProperty("log.dirs", link.resolve("a") + "," + link.resolve("b"));
     properties.setProperty("metadata.log.dir", disk.resolve("b").toString());
-    Node node = TestNodes.start(properties);
+    Node node = EmbeddedCluster.startNode(properties);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
       assertThat(node.config().storage().metadataDir()).isEqualTo(link.resolve("b"));
       admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
@@ -126,7 +122,7 @@ class DirectoryMoveTest {
         Await.awaitTrue(() -> pathOf(admin).equals(link.resolve(name).toString()));
       }
     } finally {
-      TestNodes.await(node.kill());
+      await(node.kill());
     }
   }
 
@@ -135,15 +131,16 @@ class DirectoryMoveTest {
     Path link = Files.createSymbolicLink(directory.resolve("data"), directory.resolve("a"));
 
     properties.setProperty("log.dirs", directory.resolve("a") + "," + link);
-    assertThatThrownBy(() -> TestNodes.start(properties)).hasMessageContaining("are both");
+    assertThatThrownBy(() -> EmbeddedCluster.startNode(properties))
+        .hasMessageContaining("are both");
     properties.setProperty("log.dirs", link.resolve("logs").toString());
-    assertThatThrownBy(() -> TestNodes.start(properties))
+    assertThatThrownBy(() -> EmbeddedCluster.startNode(properties))
         .hasMessageContaining(link + " is a symbolic link to");
   }
 
   @Test
   void higherRate_endsThePauseOfAMove() throws Exception {
-    Node node = TestNodes.start(properties);
+    Node node = EmbeddedCluster.startNode(properties);
     Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
     try (Admin admin = Admin.create(client);
         var producer =
@@ -161,14 +158,14 @@ class DirectoryMoveTest {
 
       Await.awaitTrue(() -> pathOf(admin).equals(other));
     } finally {
-      TestNodes.await(node.kill());
+      await(node.kill());
     }
   }
 
   @Test
   void moveToAnUnknownDirectory_isRefused_andToTheCurrentOneDoesNothing() throws Exception {
-    Node node = TestNodes.start(properties);
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
+    try (Node node = EmbeddedCluster.startNode(properties);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
       admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
 
       assertThatThrownBy(() -> move(admin, "/elsewhere"))
@@ -176,8 +173,6 @@ class DirectoryMoveTest {
       String present = pathOf(admin);
       move(admin, present);
       assertThat(pathOf(admin)).isEqualTo(present);
-    } finally {
-      TestNodes.await(node.stop());
     }
   }
 
@@ -192,13 +187,13 @@ class DirectoryMoveTest {
       writeLargeRecordsAndStop(records);
 
       properties.setProperty("log.dirs", both);
-      Node node = TestNodes.start(properties);
+      Node node = EmbeddedCluster.startNode(properties);
       Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
       try (Admin admin = Admin.create(client)) {
         Await.awaitTrue(() -> pathOf(admin).equals(directory.resolve("b").toString()));
         assertThat(read(client)).isEqualTo(numbers(records));
       } finally {
-        TestNodes.await(node.kill());
+        await(node.kill());
       }
     } finally {
       small.unmount();
@@ -206,7 +201,7 @@ class DirectoryMoveTest {
   }
 
   private void writeLargeRecordsAndStop(int records) throws Exception {
-    Node node = TestNodes.start(properties);
+    Node node = EmbeddedCluster.startNode(properties);
     Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
     try (Admin admin = Admin.create(client);
         var producer =
@@ -218,7 +213,7 @@ class DirectoryMoveTest {
             .get();
       }
     } finally {
-      TestNodes.await(node.stop());
+      node.close();
     }
   }
 

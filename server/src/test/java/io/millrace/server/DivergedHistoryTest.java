@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.history.PositionFile;
 import io.millrace.testing.Await;
 import java.io.IOException;
@@ -51,7 +53,7 @@ class DivergedHistoryTest {
 
   @BeforeEach
   void plan() {
-    first = TestNodes.cluster(directory, 1).get(0);
+    first = EmbeddedCluster.plan(directory, 1).get(0);
     first.setProperty("log.dirs", directory.resolve("1").toString());
   }
 
@@ -67,18 +69,18 @@ class DivergedHistoryTest {
 
   @Test
   void runningBroker_stopsFollowing_andARecoveryBringsBackTheNewerTopic() throws Exception {
-    Node one = TestNodes.await(start(1));
-    Node two = TestNodes.await(start(2));
+    Node one = await(start(1));
+    Node two = await(start(2));
     one.close();
     copy("1", "snapshot");
-    one = TestNodes.await(start(1));
+    one = await(start(1));
     create(two, "payments", 2);
     send(two, "payments");
     one.close();
     replace("1", "snapshot");
     long seen = two.image().revision();
 
-    Node restored = TestNodes.await(start(1));
+    Node restored = await(start(1));
 
     healthOfOne.awaitFound(Check.METADATA_DIVERGED);
     healthOfTwo.awaitFound(Check.METADATA_DIVERGED);
@@ -95,8 +97,8 @@ class DivergedHistoryTest {
       recovery.apply(new RecoveryOptions(Duration.ofMinutes(1), Set.of(), true));
     }
     CompletableFuture<Node> recovered = start(1);
-    two = TestNodes.await(start(2));
-    TestNodes.await(recovered);
+    two = await(start(2));
+    await(recovered);
     assertThat(send(two, "payments")).isEqualTo(1);
     assertThat(healthOfOne.report().has(Check.METADATA_DIVERGED)).isFalse();
   }
@@ -104,13 +106,13 @@ class DivergedHistoryTest {
   @Test
   void restartedBroker_refusesAControllerWithHigherRevisions_untilItsFileIsDeleted()
       throws Exception {
-    TestNodes.await(start(1)).close();
+    await(start(1)).close();
     copy("1", "snapshot");
-    TestNodes.await(start(1));
-    Node two = TestNodes.await(start(2));
+    await(start(1));
+    Node two = await(start(2));
     stopAll();
     replace("1", "snapshot");
-    Node one = TestNodes.await(start(1));
+    Node one = await(start(1));
     for (int i = 0; one.image().revision() <= two.image().revision(); i++) {
       create(one, "other" + i, 1);
     }
@@ -127,15 +129,15 @@ class DivergedHistoryTest {
     refused.cancel(false);
     Await.awaitTrue(() -> waitingFor.isEmpty());
     Files.delete(file);
-    TestNodes.await(start(2));
+    await(start(2));
     healthOfOne.awaitCleared(Check.METADATA_DIVERGED);
   }
 
   @Test
   void metadataDirectoryThatIsOlderThanTheLogs_stopsTheStartOfASingleNode() throws Exception {
-    TestNodes.await(start(1)).close();
+    await(start(1)).close();
     copy("1/__metadata", "snapshot");
-    Node one = TestNodes.await(start(1));
+    Node one = await(start(1));
     create(one, "payments", 1);
     long revision = one.image().revision();
     List<Path> logs = List.of(directory.resolve("1"));
@@ -155,8 +157,8 @@ class DivergedHistoryTest {
   @Test
   void recovery_setsAsideWhatTheRestoredBrokerWrote_butNotALogThatIsOnlyBehind() throws Exception {
     first.setProperty("min.insync.replicas", "1");
-    Node one = TestNodes.await(start(1));
-    Node two = TestNodes.await(start(2));
+    Node one = await(start(1));
+    Node two = await(start(2));
     for (String topic : List.of("written", "idle")) {
       create(one, topic, 1, 2);
       send(one, topic);
@@ -164,8 +166,8 @@ class DivergedHistoryTest {
     two.close();
     one.close();
     copy("1", "snapshot");
-    one = TestNodes.await(start(1));
-    two = TestNodes.await(start(2));
+    one = await(start(1));
+    two = await(start(2));
     for (String topic : List.of("written", "written", "idle")) {
       send(one, topic);
     }
@@ -173,7 +175,7 @@ class DivergedHistoryTest {
     two.close();
     one.close();
     replace("1", "snapshot");
-    assertThat(send(TestNodes.await(start(1)), "written")).isEqualTo(1);
+    assertThat(send(await(start(1)), "written")).isEqualTo(1);
     CompletableFuture<Node> refused = start(2);
     Await.awaitTrue(() -> waitingFor.contains("gone back in time"));
     refused.cancel(false);
@@ -184,8 +186,8 @@ class DivergedHistoryTest {
       recovery.apply(new RecoveryOptions(Duration.ofMinutes(1), Set.of(), true));
     }
     CompletableFuture<Node> recovered = start(1);
-    two = TestNodes.await(start(2));
-    awaitInSync(TestNodes.await(recovered), "written", "idle");
+    two = await(start(2));
+    awaitInSync(await(recovered), "written", "idle");
 
     assertThat(setAsideLogs(recovered.join())).containsExactly("SUPERSEDED written 2");
     assertThat(setAsideLogs(two)).isEmpty();
@@ -195,13 +197,13 @@ class DivergedHistoryTest {
 
   @Test
   void givingUpAMove_setsTheOnlyCopyAside() throws Exception {
-    Node one = TestNodes.await(start(1));
+    Node one = await(start(1));
     create(one, "payments", 1);
     send(one, "payments");
     one.close();
     copy("1", "snapshot");
-    TestNodes.await(start(1));
-    Node two = TestNodes.await(start(2));
+    await(start(1));
+    Node two = await(start(2));
     try (Admin admin = Admin.create(client(two))) {
       var move = Optional.of(new NewPartitionReassignment(List.of(2)));
       admin
@@ -213,13 +215,13 @@ class DivergedHistoryTest {
     stopAll();
     replace("1", "snapshot");
     Files.delete(directory.resolve("2").resolve(PositionFile.NAME));
-    one = TestNodes.await(start(1));
+    one = await(start(1));
     while (state(one, "payments").leaderEpoch() < state(two, "payments").leaderEpoch()) {
       one.close();
-      one = TestNodes.await(start(1));
+      one = await(start(1));
     }
 
-    Node restarted = TestNodes.await(start(2));
+    Node restarted = await(start(2));
 
     Await.awaitTrue(() -> !setAsideLogs(restarted).isEmpty());
     assertThat(setAsideLogs(restarted)).containsExactly("SUPERSEDED payments 1");

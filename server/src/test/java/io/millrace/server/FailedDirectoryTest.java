@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.metrics.Metric;
 import io.millrace.testing.Await;
 import java.nio.file.Files;
@@ -39,12 +40,12 @@ class FailedDirectoryTest {
   void missingDirectory_keepsItsReplicasOffline_untilItReturnsWithItsData() throws Exception {
     Path good = directory.resolve("good");
     Path bad = directory.resolve("bad");
-    Properties properties = TestNodes.single(good);
+    Properties properties = EmbeddedCluster.planNode(good);
     properties.setProperty("log.dirs", bad + "," + good); // registered under the bad one's id
     properties.setProperty("metadata.log.dir", directory.resolve("metadata").toString());
     properties.setProperty("broker.rack", "r1");
-    Node node = TestNodes.start(properties);
-    try (Admin admin = admin(node)) {
+    try (Node node = EmbeddedCluster.startNode(properties);
+        Admin admin = admin(node)) {
       admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
       produceToAll(node);
       assertThat(admin.describeCluster().nodes().get())
@@ -59,15 +60,13 @@ class FailedDirectoryTest {
                 assertThat(one.replicaInfos()).hasSize(PARTITIONS / 2);
                 assertThat(one.replicaInfos().values()).allMatch(replica -> replica.size() > 0);
               });
-    } finally {
-      TestNodes.await(node.stop());
     }
 
     Path aside = directory.resolve("aside");
     Files.move(bad, aside);
     Files.writeString(bad, "not a directory");
-    Node crippled = TestNodes.start(properties);
-    try (Admin admin = admin(crippled)) {
+    try (Node crippled = EmbeddedCluster.startNode(properties);
+        Admin admin = admin(crippled)) {
       Await.awaitTrue(
           () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
       Await.eventually(
@@ -81,17 +80,13 @@ class FailedDirectoryTest {
       admin.createTopics(List.of(new NewTopic("more", 2, (short) 1))).all().get();
       assertThat(Objects.requireNonNull(directories(admin).get(good.toString())).replicaInfos())
           .hasSize(PARTITIONS / 2 + 2);
-    } finally {
-      TestNodes.await(crippled.stop());
     }
 
     Files.delete(bad);
     Files.move(aside, bad);
-    Node repaired = TestNodes.start(properties);
-    try (Admin admin = admin(repaired)) {
+    try (Node repaired = EmbeddedCluster.startNode(properties);
+        Admin admin = admin(repaired)) {
       assertThat(ends(admin)).containsOnly(1L);
-    } finally {
-      TestNodes.await(repaired.stop());
     }
   }
 
@@ -99,44 +94,38 @@ class FailedDirectoryTest {
   void unmountedDisk_keepsItsReplicasOffline_untilItReturnsWithItsData() throws Exception {
     Path mounted = directory.resolve("mounted");
     Path forgotten = directory.resolve("forgotten");
-    Properties properties = TestNodes.single(mounted);
+    Properties properties = EmbeddedCluster.planNode(mounted);
     properties.setProperty("log.dirs", mounted + "," + forgotten);
-    Node node = TestNodes.start(properties);
-    try (Admin admin = admin(node)) {
+    try (Node node = EmbeddedCluster.startNode(properties);
+        Admin admin = admin(node)) {
       admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
       produceToAll(node);
-    } finally {
-      TestNodes.await(node.stop());
     }
 
     Path disk = directory.resolve("disk");
     Files.move(forgotten, disk);
     for (int start = 0; start < 2; start++) {
-      Node crippled = TestNodes.start(properties); // finds an empty directory
-      try (Admin admin = admin(crippled)) {
+      try (Node crippled = EmbeddedCluster.startNode(properties); // finds an empty directory
+          Admin admin = admin(crippled)) {
         Await.awaitTrue(
             () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
-      } finally {
-        TestNodes.await(crippled.stop());
       }
     }
 
     Files.move(forgotten, directory.resolve("mount-point"));
     Files.move(disk, forgotten);
-    Node repaired = TestNodes.start(properties);
-    try (Admin admin = admin(repaired)) {
+    try (Node repaired = EmbeddedCluster.startNode(properties);
+        Admin admin = admin(repaired)) {
       assertThat(ends(admin)).containsOnly(1L);
-    } finally {
-      TestNodes.await(repaired.stop());
     }
   }
 
   @Test
   void directoryThatKeptOnlyItsIdentity_doesNotStartItsReplicasEmpty() throws Exception {
     Path logs = directory.resolve("logs");
-    Properties properties = TestNodes.single(logs);
+    Properties properties = EmbeddedCluster.planNode(logs);
     properties.setProperty("metadata.log.dir", directory.resolve("metadata").toString());
-    try (Node node = TestNodes.start(properties);
+    try (Node node = EmbeddedCluster.startNode(properties);
         Admin admin = admin(node)) {
       admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
       produceToAll(node);
@@ -147,14 +136,14 @@ class FailedDirectoryTest {
     Files.delete(former.resolve(DataDirectories.COPY));
 
     for (int start = 0; start < 2; start++) {
-      try (Node node = TestNodes.start(properties);
+      try (Node node = EmbeddedCluster.startNode(properties);
           Admin admin = admin(node)) {
         Await.awaitTrue(() -> partitions(admin).stream().allMatch(one -> one.leader() == null));
       }
     }
 
     properties.setProperty("log.dirs", former.toString());
-    assertThatThrownBy(() -> TestNodes.start(properties))
+    assertThatThrownBy(() -> EmbeddedCluster.startNode(properties))
         .hasMessageContaining("has been used, but has no meta.properties");
   }
 
@@ -162,23 +151,23 @@ class FailedDirectoryTest {
   void diskThatReturnsAfterItWasReplaced_staysOfflineWhileItHasLogs() throws Exception {
     Path first = directory.resolve("first");
     Path second = directory.resolve("second");
-    Properties properties = TestNodes.single(first);
+    Properties properties = EmbeddedCluster.planNode(first);
     properties.setProperty("log.dirs", first + "," + second);
-    TestNodes.start(properties).close();
+    EmbeddedCluster.startNode(properties).close();
     Path disk = Files.move(second, directory.resolve("disk"));
-    TestNodes.start(properties).close(); // has all its replicas, so it forgets the disk
+    EmbeddedCluster.startNode(properties).close(); // has all its replicas, so it forgets the disk
 
     properties.setProperty("log.dirs", first + "," + disk);
     Path log = Files.createDirectory(disk.resolve("orders-0"));
 
     for (int start = 0; start < 2; start++) {
-      try (Node node = TestNodes.start(properties);
+      try (Node node = EmbeddedCluster.startNode(properties);
           Admin admin = admin(node)) {
         assertThat(isOffline(disk, admin)).isTrue();
       }
     }
     Files.delete(log);
-    try (Node node = TestNodes.start(properties);
+    try (Node node = EmbeddedCluster.startNode(properties);
         Admin admin = admin(node)) {
       assertThat(isOffline(disk, admin)).isFalse();
     }
@@ -194,9 +183,9 @@ class FailedDirectoryTest {
   void disksThatAreAddedRenamedOrEmptiedByHand_stopNothing() throws Exception {
     Path first = directory.resolve("first");
     Path added = directory.resolve("added");
-    Properties properties = TestNodes.single(first);
+    Properties properties = EmbeddedCluster.planNode(first);
     properties.setProperty("metadata.log.dir", directory.resolve("metadata").toString());
-    try (Node node = TestNodes.start(properties);
+    try (Node node = EmbeddedCluster.startNode(properties);
         Admin admin = admin(node)) {
       admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
       produceToAll(node);
@@ -218,7 +207,7 @@ class FailedDirectoryTest {
   private static void assertWritesReach(long end, Properties properties, String directories)
       throws Exception {
     properties.setProperty("log.dirs", directories);
-    try (Node node = TestNodes.start(properties);
+    try (Node node = EmbeddedCluster.startNode(properties);
         Admin admin = admin(node)) {
       produceToAll(node);
       assertThat(ends(admin)).containsOnly(end);
@@ -243,10 +232,10 @@ class FailedDirectoryTest {
   void allDirectoriesUnusable_failTheStartWithEachReason() throws Exception {
     Path first = Files.writeString(directory.resolve("first"), "");
     Path second = Files.writeString(directory.resolve("second"), "");
-    Properties properties = TestNodes.single(first);
+    Properties properties = EmbeddedCluster.planNode(first);
     properties.setProperty("log.dirs", first + "," + second);
 
-    assertThatThrownBy(() -> TestNodes.start(properties))
+    assertThatThrownBy(() -> EmbeddedCluster.startNode(properties))
         .hasMessageContaining(first.toString())
         .hasMessageContaining(second.toString());
   }

@@ -7,6 +7,7 @@ import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatResponse;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ class FeatureLevelTest {
   }
 
   private void assertSwitches(String feature, Function<Node, Short> errorOfJoin) throws Exception {
-    try (Node node = TestNodes.start(TestNodes.single(directory));
+    try (Node node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory));
         Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
       update(admin, feature, new FeatureUpdate((short) 0, UpgradeType.SAFE_DOWNGRADE));
       assertThat(errorOfJoin.apply(node)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
+
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.Uuid;
@@ -50,10 +52,10 @@ final class GroupCalls {
     NetworkLoops loops = new NetworkLoops("test", 1);
     try {
       Connection connection =
-          TestNodes.await(
+          await(
               Connection.connect(
                   loops, "localhost", node.port(), ConnectionConfig.withClientId("test")));
-      ResponseMessage response = TestNodes.await(connection.send(request, Duration.ofSeconds(30)));
+      ResponseMessage response = await(connection.send(request, Duration.ofSeconds(30)));
       connection.close();
       return response;
     } finally {
@@ -97,7 +99,7 @@ final class GroupCalls {
   private static short commit(
       Node node, short version, String group, String topic, long offset, long retentionMs) {
     return errorOf(
-        TestNodes.await(
+        await(
             node.groups()
                 .commitOffsets(client(version), request(group, topic, 1, offset, retentionMs))));
   }
@@ -167,6 +169,6 @@ final class GroupCalls {
                         .topics(List.of(new OffsetFetchRequestTopics(topic, Uuid.ZERO, List.of(0))))
                         .build()))
             .build();
-    return TestNodes.await(node.groups().fetchOffsets(FETCH_VERSION, request)).groups().get(0);
+    return await(node.groups().fetchOffsets(FETCH_VERSION, request)).groups().get(0);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,8 +10,8 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FindCoordinatorResponse.Coordinator;
 import io.millrace.protocol.message.JoinGroupRequest;
 import io.millrace.protocol.message.JoinGroupResponse;
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -45,19 +46,21 @@ class GroupServiceTest {
   private static final String GROUP = "billing";
 
   @TempDir Path directory;
-  private final List<Node> nodes = new ArrayList<>();
+  private EmbeddedCluster cluster;
 
   @AfterEach
   void stopAll() {
-    List<CompletableFuture<Void>> stops = new ArrayList<>();
-    nodes.forEach(node -> stops.add(node.stop()));
-    stops.forEach(TestNodes::await);
+    cluster.close();
   }
 
   private Node start(Properties properties) {
-    Node node = TestNodes.start(properties);
-    nodes.add(node);
-    return node;
+    cluster = EmbeddedCluster.start(List.of(properties));
+    return cluster.node(1);
+  }
+
+  private Node restart() {
+    cluster.restart(List.of(1));
+    return cluster.node(1);
   }
 
   private static Map<String, Object> client(Node node) {
@@ -84,7 +87,7 @@ class GroupServiceTest {
 
   @Test
   void internalTopic_growsWhenABrokerJoins() throws Exception {
-    Properties properties = TestNodes.single(directory.resolve("1"));
+    Properties properties = EmbeddedCluster.planNode(directory.resolve("1"));
     properties.setProperty("offsets.topic.num.partitions", "3");
     Node node = start(properties);
     GroupCalls.findCoordinators(node, (byte) 0, GROUP);
@@ -99,7 +102,7 @@ class GroupServiceTest {
             "PLAINTEXT://localhost:0",
             "log.dirs",
             directory.resolve("2").toString()));
-    try (Node second = TestNodes.start(properties)) {
+    try (Node second = EmbeddedCluster.startNode(properties)) {
       Await.awaitTrue(
           () ->
               second.image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
@@ -109,7 +112,7 @@ class GroupServiceTest {
 
   @Test
   void sendToAnInternalTopicThatDoesNotExistYet_isRefused() {
-    Node node = start(TestNodes.single(directory));
+    Node node = start(EmbeddedCluster.planNode(directory));
 
     assertRefused(() -> send(node, GroupCoordinator.TOPIC, 1));
   }
@@ -117,7 +120,7 @@ class GroupServiceTest {
   @Test
   void firstFindCoordinator_createsTheInternalTopic() throws Exception {
     // given
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("offsets.topic.num.partitions", "3");
     Node node = start(properties);
     assertThat(node.image().topics().topic(GroupCoordinator.TOPIC)).isNull();
@@ -145,7 +148,7 @@ class GroupServiceTest {
   @Test
   void internalTopic_isShownAsInternal_andCannotBeChanged() throws Exception {
     // given
-    Node node = start(TestNodes.single(directory));
+    Node node = start(EmbeddedCluster.planNode(directory));
     String internal = GroupCoordinator.TOPIC;
     try (Admin admin = Admin.create(client(node))) {
       assertRefused(
@@ -178,17 +181,15 @@ class GroupServiceTest {
   @Test
   void committedOffset_survivesARestart() throws Exception {
     // given
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     Node node = start(properties);
     createTopic(node, "orders");
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     assertThat(GroupCalls.commit(node, GROUP, "orders", 42)).isZero();
 
     // when
-    TestNodes.await(node.stop());
-    nodes.clear();
-    Node again = start(properties);
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    Node again = restart();
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
 
     // then
     assertThat(GroupCalls.committed(again, GROUP, "orders")).isEqualTo(42);
@@ -197,7 +198,7 @@ class GroupServiceTest {
   @Test
   void expiredOffsets_areDeletedOnlyWhenAllRecordsWereRead() throws Exception {
     // given
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("offsets.retention.check.interval.ms", "50");
     Node node = start(properties);
     for (String topic : List.of("read", "unread")) {
@@ -205,8 +206,8 @@ class GroupServiceTest {
       send(node, topic, 2);
     }
     String finished = "finished";
-    GroupCalls.awaitCoordinator(nodes, GROUP);
-    GroupCalls.awaitCoordinator(nodes, finished);
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
+    GroupCalls.awaitCoordinator(cluster.running(), finished);
 
     // when
     GroupCalls.commitForAMoment(node, GROUP, "unread", 1);
@@ -221,22 +222,17 @@ class GroupServiceTest {
     assertThat(GroupCalls.committed(node, GROUP, "unread")).isEqualTo(1);
   }
 
-  private void startThreeWithOneShard() {
-    List<CompletableFuture<Node>> starting = new ArrayList<>();
-    TestNodes.cluster(directory, 3)
-        .forEach(
-            properties -> {
-              properties.setProperty("offsets.topic.num.partitions", "1");
-              starting.add(Node.start(NodeConfig.from(properties)));
-            });
-    starting.forEach(node -> nodes.add(TestNodes.await(node)));
+  private void startThree(int shards) {
+    List<Properties> plan = EmbeddedCluster.plan(directory, 3);
+    plan.forEach(node -> node.setProperty("offsets.topic.num.partitions", "" + shards));
+    cluster = EmbeddedCluster.start(plan);
   }
 
   @Test
   void coordinatorThatReturns_doesNotRepeatMemberIds() throws Exception {
     // given
-    startThreeWithOneShard();
-    Node first = GroupCalls.awaitCoordinator(nodes, GROUP);
+    startThree(1);
+    Node first = GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     awaitThreeInSync();
     String before = newMemberId(first);
 
@@ -266,7 +262,7 @@ class GroupServiceTest {
   /** Makes the first of these replicas the coordinator. */
   private void lead(List<Integer> replicas) throws Exception {
     TopicPartition shard = new TopicPartition(GroupCoordinator.TOPIC, 0);
-    try (Admin admin = Admin.create(client(nodes.get(0)))) {
+    try (Admin admin = Admin.create(client(cluster.node(1)))) {
       admin
           .alterPartitionReassignments(
               Map.of(shard, Optional.of(new NewPartitionReassignment(replicas))))
@@ -275,22 +271,23 @@ class GroupServiceTest {
       admin.electLeaders(ElectionType.PREFERRED, Set.of(shard)).partitions().get();
     }
     Await.awaitTrue(
-        () -> nodes.stream().allMatch(node -> partition(node).leader() == replicas.get(0)));
+        () ->
+            cluster.running().stream()
+                .allMatch(node -> partition(node).leader() == replicas.get(0)));
   }
 
   @Test
   void coordinatorFailover_keepsEveryCommit() throws Exception {
     // given
-    startThreeWithOneShard();
-    createTopic(nodes.get(0), "orders");
-    Node first = GroupCalls.awaitCoordinator(nodes, GROUP);
+    startThree(1);
+    createTopic(cluster.node(1), "orders");
+    Node first = GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     Await.awaitTrue(() -> partition(first).isr().size() == 3);
     assertThat(GroupCalls.commit(first, GROUP, "orders", 7)).isZero();
 
     // when it is killed
-    nodes.remove(first);
-    TestNodes.await(first.kill());
-    Node second = GroupCalls.awaitCoordinator(nodes, GROUP);
+    cluster.kill(first.config().quorum().nodeId());
+    Node second = GroupCalls.awaitCoordinator(cluster.running(), GROUP);
 
     // then
     assertThat(GroupCalls.committed(second, GROUP, "orders")).isEqualTo(7);
@@ -303,7 +300,7 @@ class GroupServiceTest {
     // given
     int groups = 1000;
     int partitions = 100;
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("delete.topic.grace.ms", "1");
     properties.setProperty("offsets.topic.num.partitions", "1");
     Node node = start(properties);
@@ -313,22 +310,21 @@ class GroupServiceTest {
           .all()
           .get(30, TimeUnit.SECONDS);
     }
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     long began = System.nanoTime();
     List<CompletableFuture<Short>> commits = new ArrayList<>();
     for (int i = 0; i < groups; i++) {
       commits.add(GroupCalls.commitAll(node, "group-" + i, "orders", partitions, i));
     }
-    commits.forEach(commit -> assertThat(TestNodes.await(commit)).isZero());
+    commits.forEach(commit -> assertThat(await(commit)).isZero());
     long commitMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
     assertThat(node.groups().committedOffsets()).isEqualTo((long) groups * partitions);
 
     // when
-    TestNodes.await(node.stop());
-    nodes.clear();
+    cluster.stop(1);
     Duration cpuBefore = cpuTime();
-    Node again = start(properties);
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    Node again = restart();
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
 
     // then
     Duration cpu = cpuTime().minus(cpuBefore);
@@ -355,24 +351,22 @@ class GroupServiceTest {
   @Test
   void compactedLog_isLoadedCompletely() throws Exception {
     // given
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("offsets.topic.num.partitions", "1");
     properties.setProperty("offsets.topic.segment.bytes", "4096");
     properties.setProperty("log.cleaner.backoff.ms", "20");
     properties.setProperty("log.cleaner.min.cleanable.ratio", "0.01");
     Node node = start(properties);
     createTopic(node, "orders");
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     for (int i = 0; i <= 200; i++) {
       assertThat(GroupCalls.commit(node, "group-" + i % 7, "orders", i)).isZero();
     }
     Await.awaitTrue(() -> node.metrics().getValues().get("log-cleaner-bytes-written") > 0);
 
     // when
-    TestNodes.await(node.stop());
-    nodes.clear();
-    Node again = start(properties);
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    Node again = restart();
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
 
     // then
     for (int i = 194; i <= 200; i++) {
@@ -383,34 +377,25 @@ class GroupServiceTest {
   @Test
   void coordinatorsKilledUnderLoad_keepCommitsAndMembers() throws Exception {
     // given
-    List<Properties> configs = TestNodes.cluster(directory, 3);
-    List<CompletableFuture<Node>> starting = new ArrayList<>();
-    configs.forEach(
-        properties -> {
-          properties.setProperty("offsets.topic.num.partitions", "3");
-          starting.add(Node.start(NodeConfig.from(properties)));
-        });
-    starting.forEach(node -> nodes.add(TestNodes.await(node)));
-    createTopic(nodes.get(0), "orders");
-    GroupCalls.awaitCoordinator(nodes, GROUP);
+    startThree(3);
+    createTopic(cluster.node(1), "orders");
+    GroupCalls.awaitCoordinator(cluster.running(), GROUP);
     awaitThreeInSync();
-    GroupStorm storm = new GroupStorm(nodes, "orders", Integer.getInteger("millrace.groups", 200));
+    GroupStorm storm =
+        new GroupStorm(cluster.running(), "orders", Integer.getInteger("millrace.groups", 200));
     storm.join();
     storm.start();
     storm.awaitRounds(3);
 
     // when one stops gracefully and restarts, and then another is killed
-    Node stopped = nodes.remove(1);
-    storm.nodes(nodes);
-    TestNodes.await(stopped.stop());
+    storm.nodes(List.of(cluster.node(1), cluster.node(3)));
+    cluster.stop(2);
     storm.awaitRounds(3);
-    start(configs.get(1));
-    storm.nodes(nodes);
+    cluster.restart(List.of(2));
+    storm.nodes(cluster.running());
     awaitThreeInSync();
-    Node killed = nodes.remove(1);
-    assertThat(killed.config().quorum().nodeId()).isEqualTo(3);
-    storm.nodes(nodes);
-    TestNodes.await(killed.kill());
+    storm.nodes(List.of(cluster.node(1), cluster.node(2)));
+    cluster.kill(3);
     storm.awaitRounds(3);
     storm.end();
 
@@ -421,7 +406,7 @@ class GroupServiceTest {
   private void awaitThreeInSync() {
     Await.awaitTrue(
         () ->
-            nodes.get(0).image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
+            cluster.node(1).image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
                 .allMatch(partition -> partition.isr().size() == 3));
   }
 

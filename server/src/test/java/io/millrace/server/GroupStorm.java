@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -80,7 +81,7 @@ final class GroupStorm {
       return false;
     }
     JoinGroupResponse joined =
-        TestNodes.await(
+        await(
             node.groups()
                 .joinGroup(
                     CLIENT,
@@ -104,7 +105,7 @@ final class GroupStorm {
             .generationId(member.generation)
             .assignments(List.of(new SyncGroupRequestAssignment(member.id, ByteBuffer.allocate(8))))
             .build();
-    return TestNodes.await(node.groups().syncGroup(CLIENT, sync)).errorCode() == 0;
+    return await(node.groups().syncGroup(CLIENT, sync)).errorCode() == 0;
   }
 
   private ByteBuffer subscription() {
@@ -202,7 +203,7 @@ final class GroupStorm {
       assertThat(GroupCalls.committed(node, member.group, topic))
           .as(member.group)
           .isBetween(member.acknowledged, member.sent);
-      assertThat(TestNodes.await(node.groups().heartbeat(CLIENT, heartbeat(member))).errorCode())
+      assertThat(await(node.groups().heartbeat(CLIENT, heartbeat(member))).errorCode())
           .as(member.group)
           .isZero();
     }

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import static io.millrace.protocol.acl.AclOperation.ALL;
+import static io.millrace.testing.Await.await;
 
 import io.millrace.metadata.image.AclsImage;
 import io.millrace.metadata.request.CreateAcls;
@@ -21,6 +22,7 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.server.config.InitialUser;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,14 +49,14 @@ final class GuardedNode implements AutoCloseable {
           .toList();
 
   private static final String PASSWORD = "test-secret";
-  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+  private static final Duration TIMEOUT = Await.USUAL_LIMIT;
 
   final Node node;
   Connection connection;
   private final NetworkLoops loops = new NetworkLoops("test", 1);
 
   GuardedNode(Path directory) {
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty(
         "listeners", properties.getProperty("listeners") + ",SASL_PLAINTEXT://localhost:0");
     properties.setProperty("super.users", "User:ANONYMOUS");
@@ -68,7 +70,7 @@ final class GuardedNode implements AutoCloseable {
     properties.setProperty("offsets.topic.num.partitions", "1");
     properties.setProperty("transaction.state.log.num.partitions", "1");
     properties.setProperty("share.coordinator.state.topic.num.partitions", "1");
-    node = TestNodes.start(properties);
+    node = EmbeddedCluster.startNode(properties);
     connection = connect("alice", "test");
     grant(EVERYTHING);
     create(TOPIC);
@@ -116,7 +118,7 @@ final class GuardedNode implements AutoCloseable {
                     + "\" password=\""
                     + PASSWORD
                     + "\";"));
-    return TestNodes.await(
+    return await(
         connect(
             node.listeners().get(1).port(),
             ConnectionConfig.withClientId(clientId).withSecurity(login)));
@@ -138,7 +140,7 @@ final class GuardedNode implements AutoCloseable {
             .filter(acl -> !acls.contains(acl))
             .map(AclFilter::of)
             .toList();
-    TestNodes.await(
+    await(
         CompletableFuture.allOf(
             controller.send(new DeleteAcls(others), TIMEOUT.toNanos()),
             controller.send(new CreateAcls(acls), TIMEOUT.toNanos())));
@@ -191,12 +193,11 @@ final class GuardedNode implements AutoCloseable {
   }
 
   ResponseMessage send(ApiKey api, int version, Map<String, Object> values) {
-    return TestNodes.await(
-        connection.send(request(api, (short) version, values), (short) version, TIMEOUT));
+    return await(connection.send(request(api, (short) version, values), (short) version, TIMEOUT));
   }
 
   ResponseMessage send(RequestMessage request) {
-    return TestNodes.await(connection.send(request, TIMEOUT));
+    return await(connection.send(request, TIMEOUT));
   }
 
   @Override

@@ -13,7 +13,7 @@ import io.millrace.metadata.image.RevokedKey;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import io.millrace.protocol.tls.KeyRevocations;
 import io.millrace.protocol.tls.TestAuthority;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.store.Bucket;
 import io.millrace.testing.Await;
@@ -55,11 +55,11 @@ class HealthServiceTest {
 
   @BeforeEach
   void configure() {
-    config = TestNodes.single(directory.resolve("data"));
+    config = EmbeddedCluster.planNode(directory.resolve("data"));
   }
 
   private void start() {
-    node = TestNodes.await(Node.start(NodeConfig.from(config), NodeProgress.SILENT, environment));
+    node = EmbeddedCluster.startNode(config, environment);
     admin = Admin.create(client());
   }
 
@@ -159,7 +159,7 @@ class HealthServiceTest {
   @Test
   void brokerThatAdvertisesAWrongPort_isSilent_untilThatIsCorrected() throws Exception {
     start();
-    Properties second = TestNodes.single(directory.resolve("second"));
+    Properties second = EmbeddedCluster.planNode(directory.resolve("second"));
     second.put("node.id", "2");
     second.put("process.roles", "broker");
     second.put("listeners", "PLAINTEXT://localhost:0");
@@ -167,14 +167,14 @@ class HealthServiceTest {
 
     try (var mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       second.put("advertised.listeners", "PLAINTEXT://localhost:" + mute.getLocalPort());
-      Node unreachable = TestNodes.start(second);
+      Node unreachable = EmbeddedCluster.startNode(second);
       try (unreachable) {
         health.awaitFound(Check.BROKER_SILENT);
       }
     }
 
     second.remove("advertised.listeners");
-    Node corrected = TestNodes.start(second);
+    Node corrected = EmbeddedCluster.startNode(second);
     try (corrected) {
       Await.awaitTrue(() -> node.image().cluster().isActive(2));
       health.awaitCleared(Check.BROKER_SILENT);

@@ -10,6 +10,7 @@ import io.millrace.protocol.message.AlterConfigsRequest.AlterableConfig;
 import io.millrace.protocol.message.AlterConfigsResponse;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class KafkaClientsTest {
 
   @BeforeAll
   static void start() {
-    node = TestNodes.start(TestNodes.single(directory));
+    node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory));
   }
 
   @AfterAll

@@ -1,11 +1,12 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static io.millrace.testing.Await.awaitTrue;
 import static io.millrace.testing.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.jmx.KafkaMBeanServerBuilder;
 import io.millrace.server.jmx.KafkaMBeans;
 import io.millrace.server.jmx.KafkaNames;
@@ -52,24 +53,22 @@ class KafkaMBeansTest {
   private static final String TIMES = "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=";
 
   private final Map<Integer, NodeContext> nodes = new ConcurrentHashMap<>();
-  private List<Properties> configs;
+  private EmbeddedCluster cluster;
   private Admin admin;
 
   @BeforeAll
   void startThree(@TempDir Path directory) {
-    configs = TestNodes.cluster(directory, 3);
+    List<Properties> configs = EmbeddedCluster.plan(directory, 3);
     configs.forEach(one -> one.setProperty("offsets.topic.num.partitions", "1"));
-    configs.stream().map(this::start).toList().forEach(TestNodes::await);
+    cluster =
+        EmbeddedCluster.start(configs, reporting(context -> nodes.put(context.nodeId(), context)));
     admin = Admin.create(client());
   }
 
   @AfterAll
   void stopAll() {
     admin.close();
-    nodes.values().stream()
-        .map(one -> one.started().join().stop())
-        .toList()
-        .forEach(TestNodes::await);
+    cluster.stopTogether(cluster.runningIds());
     assertThat(nodes.values()).noneMatch(one -> KafkaMBeanServerBuilder.remove(one.kafkaMBeans()));
   }
 
@@ -95,7 +94,8 @@ class KafkaMBeansTest {
                 .isEqualTo(2));
     eventually(() -> assertThat(sum(REPLICAS + "UnderReplicatedPartitions")).isZero());
 
-    TestNodes.await(nodes.remove(victim).started().join().kill());
+    nodes.remove(victim);
+    cluster.kill(victim);
 
     eventually(
         () ->
@@ -113,7 +113,7 @@ class KafkaMBeansTest {
           assertThat(value(other, CONTROLLER + "FencedBrokerCount", "Value")).isEqualTo(1);
         });
 
-    TestNodes.await(start(configs.get(victim - 1)));
+    cluster.restart(List.of(victim));
 
     eventually(() -> assertThat(sum(CONTROLLER + "OfflinePartitionsCount")).isZero());
     eventually(() -> assertThat(sum(REPLICAS + "UnderReplicatedPartitions")).isZero());
@@ -185,17 +185,11 @@ class KafkaMBeansTest {
   @Test
   void voterWithoutAQuorum_showsThatNoControllerIsActive(@TempDir Path directory) throws Exception {
     var created = new CompletableFuture<NodeContext>();
-    var undone = new CompletableFuture<Void>();
-    NodeProgress progress =
-        new NodeProgress() {
-          @Override
-          public void undone() {
-            undone.complete(null);
-          }
-        };
-    var started = start(TestNodes.cluster(directory, 3).get(0), progress, created::complete);
-    KafkaMBeans beans = TestNodes.await(created).kafkaMBeans();
-    try {
+    Properties alone = EmbeddedCluster.plan(directory, 3).get(0);
+    var voter = EmbeddedCluster.stopped(1, id -> alone, id -> reporting(created::complete));
+    voter.begin(1);
+    KafkaMBeans beans = await(created).kafkaMBeans();
+    try (voter) {
       assertThat(attribute(beans, CONTROLLER + "ActiveControllerCount", "Value")).isEqualTo(0L);
       var leaders = new ObjectName(REPLICAS + "LeaderCount");
       awaitTrue(() -> beans.read(leaders) != null);
@@ -203,9 +197,6 @@ class KafkaMBeansTest {
       assertThat(attribute(beans, STATE, "Value")).isEqualTo(1L);
       assertThat(attribute(beans, RAFT, "current-leader")).isEqualTo(-1.0);
       assertThat(beans.names(ObjectName.WILDCARD)).allMatch(name -> beans.read(name) != null);
-    } finally {
-      started.cancel(false);
-      TestNodes.await(undone);
     }
     assertThat(attribute(beans, STATE, "Value")).isEqualTo(7L);
     assertThat(KafkaMBeanServerBuilder.remove(beans)).isFalse();
@@ -267,34 +258,26 @@ class KafkaMBeansTest {
         .isInstanceOf(InstanceNotFoundException.class);
   }
 
-  private CompletableFuture<Node> start(Properties config) {
-    return start(config, NodeProgress.SILENT, context -> nodes.put(context.nodeId(), context));
-  }
-
-  private static CompletableFuture<Node> start(
-      Properties config, NodeProgress progress, Consumer<NodeContext> created) {
+  private static NodeEnvironment reporting(Consumer<NodeContext> created) {
     NodeExtension keepContext =
         context -> {
           created.accept(context);
           return new NodeService() {};
         };
-    var environment = new NodeEnvironment(Map.of(), (what, cause) -> {}, List.of(keepContext));
-    return Node.start(NodeConfig.from(config), progress, environment);
+    return new NodeEnvironment(Map.of(), (what, cause) -> {}, List.of(keepContext));
   }
 
   private Map<String, Object> client() {
     return Map.of(
-        "bootstrap.servers",
-        nodes.values().stream().map(one -> "localhost:" + one.started().join().port()).toList());
+        "bootstrap.servers", cluster.runningIds().stream().map(cluster::address).toList());
   }
 
   private void create(NewTopic topic) throws Exception {
     admin.createTopics(List.of(topic)).all().get();
     awaitTrue(
         () ->
-            nodes.values().stream()
-                .allMatch(
-                    one -> one.started().join().image().topics().topic(topic.name()) != null));
+            cluster.running().stream()
+                .allMatch(one -> one.image().topics().topic(topic.name()) != null));
   }
 
   private double sum(String name) {

@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +13,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import io.millrace.server.config.IgnoredPlugin;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import io.millrace.testing.Await;
@@ -37,12 +38,12 @@ class KafkaPoliciesTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    Properties file = TestNodes.single(directory);
+    Properties file = EmbeddedCluster.planNode(directory);
     file.setProperty("topic.policy.min.replication.factor", "2");
     file.setProperty("offsets.topic.num.partitions", "1");
     file.setProperty("create.topic.policy.class.name", "com.example.Policy");
     file.setProperty("principal.builder.class", "com.example.Spiffe");
-    node = await(Node.start(NodeConfig.from(file), new NodeProgress() {}, HEALTH.environment()));
+    node = EmbeddedCluster.startNode(file, HEALTH.environment());
   }
 
   @AfterAll

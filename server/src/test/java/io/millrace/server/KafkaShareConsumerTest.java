@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -47,21 +46,20 @@ class KafkaShareConsumerTest {
       Map.of("share.acknowledgement.mode", "explicit");
 
   @TempDir static Path directory;
-  private static List<Node> nodes;
+  private static EmbeddedCluster cluster;
   private static Admin admin;
   private static KafkaProducer<String, String> producer;
 
   @BeforeAll
   static void start() {
-    List<CompletableFuture<Node>> starting = new ArrayList<>();
-    for (Properties config : TestNodes.cluster(directory, 2)) {
+    List<Properties> plan = EmbeddedCluster.plan(directory, 2);
+    for (Properties config : plan) {
       config.setProperty("offsets.topic.num.partitions", "1");
       config.setProperty("transaction.state.log.num.partitions", "1");
       config.setProperty("share.coordinator.state.topic.num.partitions", "1");
       config.setProperty("errors.deadletterqueue.auto.create.topics.enable", "true");
-      starting.add(Node.start(NodeConfig.from(config)));
     }
-    nodes = starting.stream().map(TestNodes::await).toList();
+    cluster = EmbeddedCluster.start(plan);
     admin = Admin.create(client(Map.of()));
     producer = producer(Map.of("compression.type", "gzip"));
   }
@@ -70,7 +68,7 @@ class KafkaShareConsumerTest {
   static void stop() {
     producer.close();
     admin.close();
-    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
@@ -270,7 +268,7 @@ class KafkaShareConsumerTest {
   }
 
   private static long metric(String name) {
-    return nodes.stream()
+    return cluster.running().stream()
         .mapToLong(node -> node.metrics().getValues().getOrDefault(name, 0L))
         .sum();
   }
@@ -316,7 +314,7 @@ class KafkaShareConsumerTest {
 
   private static Map<String, Object> client(Map<String, String> extra) {
     Map<String, Object> config = new HashMap<>(extra);
-    config.put("bootstrap.servers", "localhost:" + nodes.get(0).port());
+    config.put("bootstrap.servers", "localhost:" + cluster.node(1).port());
     return config;
   }
 }

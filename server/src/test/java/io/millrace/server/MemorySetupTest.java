@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.network.DirectMemory;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -16,7 +17,7 @@ class MemorySetupTest {
   @Test
   void nodeThatCannotFit_saysWhatItNeeds_andWritesNothing(@TempDir Path directory) {
     long disks = DirectMemory.limit() / (3 << 20);
-    Properties settings = TestNodes.single(directory);
+    Properties settings = EmbeddedCluster.planNode(directory);
     settings.setProperty(
         "log.dirs",
         LongStream.range(0, disks)

@@ -5,19 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -39,22 +37,14 @@ class NearestReplicaTest {
   @Test
   void consumerReadsInItsRack_andFromTheLeaderWhenThatReplicaIsGone() throws Exception {
     // given
-    List<Properties> configs = TestNodes.cluster(directory, 3);
+    List<Properties> configs = EmbeddedCluster.plan(directory, 3);
     configs.forEach(
         config -> config.setProperty("broker.rack", "rack-" + config.getProperty("node.id")));
-    List<Node> nodes = new ArrayList<>();
-    configs.stream()
-        .map(config -> CompletableFuture.supplyAsync(() -> TestNodes.start(config)))
-        .toList()
-        .forEach(node -> nodes.add(TestNodes.await(node)));
+    EmbeddedCluster cluster = EmbeddedCluster.start(configs);
     Map<String, Object> client = new HashMap<>();
-    client.put(
-        "bootstrap.servers",
-        configs.stream()
-            .map(
-                config -> config.getProperty("listeners").split(",")[0].replace("PLAINTEXT://", ""))
-            .collect(Collectors.joining(",")));
-    try (Admin admin = Admin.create(client);
+    client.put("bootstrap.servers", cluster.ids().stream().map(cluster::address).toList());
+    try (cluster;
+        Admin admin = Admin.create(client);
         KafkaProducer<byte[], byte[]> producer =
             new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
       admin
@@ -74,7 +64,7 @@ class NearestReplicaTest {
         send(producer, 100);
         read(consumer, 100);
 
-        TestNodes.await(nodes.remove(1).stop());
+        cluster.stop(2);
         send(producer, 100);
         read(consumer, 100);
         assertThat(readsFrom(consumer)).isNotEqualTo(2);
@@ -86,13 +76,11 @@ class NearestReplicaTest {
               Map.of(PARTITION, Optional.of(new NewPartitionReassignment(List.of(1)))))
           .all()
           .get();
-      Node third = nodes.get(1);
+      Node third = cluster.node(3);
       Await.awaitTrue(
           () -> fetch(third, "rack-3").errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
       assertThat(fetch(third, "rack-3").preferredReadReplica()).isEqualTo(1);
       assertThat(fetch(third, "").preferredReadReplica()).isEqualTo(-1);
-    } finally {
-      nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
     }
   }
 

@@ -3,7 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ class NodeExtensionTest {
 
   @Test
   void extension_seesTheNodeOnlyBetweenStartAndStop(@TempDir Path directory) {
-    try (Node node = start(TestNodes.single(directory), recorder("a"), recorder("b"))) {
+    try (Node node = start(EmbeddedCluster.planNode(directory), recorder("a"), recorder("b"))) {
       assertThat(created.join().running()).contains(node);
     }
     assertThat(created.join().running()).isEmpty();
@@ -43,14 +43,14 @@ class NodeExtensionTest {
           return new NodeService() {};
         };
 
-    try (Node node = start(TestNodes.single(directory), console)) {
+    try (Node node = start(EmbeddedCluster.planNode(directory), console)) {
       assertThat(node.consoleUrl()).contains("http://localhost:1");
     }
   }
 
   @Test
   void failedService_stopsTheEarlierOnesAndFreesTheDirectory(@TempDir Path directory) {
-    Properties settings = TestNodes.single(directory);
+    Properties settings = EmbeddedCluster.planNode(directory);
     NodeExtension failing =
         context ->
             new NodeService() {
@@ -65,8 +65,7 @@ class NodeExtensionTest {
               }
             };
 
-    assertThatThrownBy(() -> start(settings, recorder("a"), failing))
-        .hasRootCauseMessage("cannot start");
+    assertThatThrownBy(() -> start(settings, recorder("a"), failing)).hasMessage("cannot start");
 
     assertThat(calls).containsExactly("start a", "drain a", "stop a");
     start(settings).close();
@@ -74,14 +73,14 @@ class NodeExtensionTest {
 
   @Test
   void fatalError_killsOneOfTwoClustersInAProcess(@TempDir Path directory) throws Exception {
-    try (Node failing = start(TestNodes.single(directory.resolve("a")), recorder("a"));
-        Node other = start(TestNodes.single(directory.resolve("b")))) {
+    try (Node failing = start(EmbeddedCluster.planNode(directory.resolve("a")), recorder("a"));
+        Node other = start(EmbeddedCluster.planNode(directory.resolve("b")))) {
       var names = new ObjectName("io.millrace:type=Node,id=1,*");
       Await.awaitTrue(
           () -> ManagementFactory.getPlatformMBeanServer().queryNames(names, null).size() >= 2);
 
       created.join().fatal("disk lost", null);
-      TestNodes.await(failing.stop());
+      Await.await(failing.stop());
 
       assertThat(calls).containsExactly("start a", "ready a", "disk lost", "stop a");
       assertThat(other.metadata().client().describeQuorum()).succeedsWithin(Duration.ofSeconds(30));
@@ -91,7 +90,7 @@ class NodeExtensionTest {
   private Node start(Properties settings, NodeExtension... extensions) {
     var environment =
         new NodeEnvironment(Map.of(), (what, cause) -> calls.add(what), List.of(extensions));
-    return TestNodes.await(Node.start(NodeConfig.from(settings), NodeProgress.SILENT, environment));
+    return EmbeddedCluster.startNode(settings, environment);
   }
 
   private NodeExtension recorder(String name) {

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
+
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
@@ -54,6 +56,6 @@ final class NodeHealth {
   }
 
   HealthReport report() {
-    return TestNodes.await(Objects.requireNonNull(context).monitor().ofCluster());
+    return Await.await(Objects.requireNonNull(context).monitor().ofCluster());
   }
 }

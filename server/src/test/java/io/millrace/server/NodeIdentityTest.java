@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +28,8 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ExpectedNode;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -48,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node requires of the nodes that it talks to. */
 class NodeIdentityTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+  private static final Duration TIMEOUT = Await.USUAL_LIMIT;
 
   private static NetworkLoops loops;
   private static Node node;
@@ -58,7 +60,7 @@ class NodeIdentityTest {
   @BeforeAll
   static void start(@TempDir Path directory) {
     loops = new NetworkLoops("test", 1);
-    node = TestNodes.start(TestNodes.cluster(directory, 1).get(0));
+    node = EmbeddedCluster.startNode(EmbeddedCluster.plan(directory, 1).get(0));
     voter = Advertised.controller(node.config());
     cluster = Objects.requireNonNull(node.image().cluster().clusterId());
   }

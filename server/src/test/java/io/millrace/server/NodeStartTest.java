@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,13 +34,10 @@ class NodeStartTest {
   @Test
   void portInUse_isReported() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-      Properties properties = TestNodes.single(directory);
+      Properties properties = EmbeddedCluster.planNode(directory);
       properties.setProperty("listeners", "PLAINTEXT://localhost:" + taken.getLocalPort());
 
-      assertThatThrownBy(
-              () ->
-                  Node.start(NodeConfig.from(properties))
-                      .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> await(Node.start(NodeConfig.from(properties))))
           .hasCauseInstanceOf(NodeStartException.class)
           .hasMessageContaining("cannot listen on PLAINTEXT://localhost:" + taken.getLocalPort());
     }
@@ -47,16 +45,13 @@ class NodeStartTest {
 
   @Test
   void controllerPortInUse_isReported() throws IOException {
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     int port =
         Integer.parseInt(properties.getProperty("controller.quorum.voters").replaceAll(".*:", ""));
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("localhost"))) {
       assertThat(taken.isBound()).isTrue();
 
-      assertThatThrownBy(
-              () ->
-                  Node.start(NodeConfig.from(properties))
-                      .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> await(Node.start(NodeConfig.from(properties))))
           .hasCauseInstanceOf(NodeStartException.class)
           .hasMessageContaining("CONTROLLER://localhost:" + port);
     }
@@ -180,7 +175,7 @@ class NodeStartTest {
     Path fresh = directory.resolve("fresh");
     Path kafkas = Files.createDirectory(directory.resolve("kafka"));
     Files.writeString(kafkas.resolve(DataDirectories.FILE), identity);
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("log.dirs", fresh + "," + kafkas);
     List<String> steps = new CopyOnWriteArrayList<>();
     NodeProgress progress =
@@ -192,10 +187,7 @@ class NodeStartTest {
         };
 
     // when
-    assertThatThrownBy(
-            () ->
-                Node.start(NodeConfig.from(properties), progress)
-                    .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> await(Node.start(NodeConfig.from(properties), progress)))
         .hasMessageContaining(
             kafkas + " contains Apache Kafka data. Set log.dirs to a new directory.");
 
@@ -235,30 +227,28 @@ class NodeStartTest {
 
   @Test
   void directoryOfARunningNode_isNotTouched() {
-    Properties properties = TestNodes.single(directory);
-    try (Node node = TestNodes.start(properties)) {
-      Properties copy = TestNodes.single(directory); // with other ports
+    Properties properties = EmbeddedCluster.planNode(directory);
+    try (Node node = EmbeddedCluster.startNode(properties)) {
+      Properties copy = EmbeddedCluster.planNode(directory); // with other ports
 
       assertThat(node.port()).isPositive();
-      assertThatThrownBy(
-              () ->
-                  Node.start(NodeConfig.from(copy)).get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> await(Node.start(NodeConfig.from(copy))))
           .hasMessageContaining(directory + " is in use by another Millrace process");
     }
   }
 
   @Test
   void portsForClientsAndControllers_areDistinguished() {
-    try (Node node = TestNodes.start(TestNodes.single(directory.resolve("one")));
+    try (Node node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory.resolve("one")));
         NetworkLoops network = new NetworkLoops("test", 1)) {
       int controller = node.config().quorum().voters().get(0).port();
 
       // when a client connects to the controller
       assertThatThrownBy(
               () ->
-                  Connection.connect(
-                          network, "localhost", controller, ConnectionConfig.withClientId("test"))
-                      .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+                  await(
+                      Connection.connect(
+                          network, "localhost", controller, ConnectionConfig.withClientId("test"))))
           .hasMessageContaining("localhost:" + controller + " is the port of a controller");
 
       // when a node takes the port for clients for a controller
@@ -267,10 +257,7 @@ class NodeStartTest {
       joining.setProperty("listeners", "PLAINTEXT://localhost:0");
       joining.setProperty("controller.quorum.bootstrap.servers", "localhost:" + node.port());
       joining.setProperty("log.dirs", directory.resolve("two").toString());
-      assertThatThrownBy(
-              () ->
-                  Node.start(NodeConfig.from(joining))
-                      .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> await(Node.start(NodeConfig.from(joining))))
           .hasMessageContaining("localhost:" + node.port() + ", which is a port for clients")
           .hasMessageEndingWith("Set it to the controllers: localhost:" + controller);
     }
@@ -278,14 +265,14 @@ class NodeStartTest {
 
   @Test
   void uncleanElectionInTheFile_appliesWhileTheNodeIsTheActiveController() {
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("unclean.leader.election.enable", "true");
-    try (Node node = TestNodes.start(properties)) {
+    try (Node node = EmbeddedCluster.startNode(properties)) {
       Await.awaitTrue(() -> "true".equals(uncleanElectionInForce(node)));
     }
 
     properties.remove("unclean.leader.election.enable");
-    try (Node node = TestNodes.start(properties)) {
+    try (Node node = EmbeddedCluster.startNode(properties)) {
       Await.awaitTrue(() -> uncleanElectionInForce(node) == null);
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.TopicPartitionId;
@@ -14,6 +15,7 @@ import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.OpenTransactions;
 import io.millrace.testing.Await;
@@ -77,10 +79,10 @@ class OpenTransactionsTest {
 
   @Test
   void producer_isKnownInThePartitionsOfItsTransactionOnly() {
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("transaction.state.log.num.partitions", "1");
     try (NetworkLoops loops = new NetworkLoops("test", 1);
-        Node node = TestNodes.start(properties)) {
+        Node node = EmbeddedCluster.startNode(properties)) {
       GroupCalls.send(
           node,
           CreateTopicsRequest.builder()
@@ -101,17 +103,15 @@ class OpenTransactionsTest {
       Uuid topic = new Uuid(1, 1);
 
       long id = producer.producerId();
-      assertThat(TestNodes.await(open.know(id, new TopicPartitionId(topic, "orders", 0)))).isTrue();
-      assertThat(TestNodes.await(open.know(id, new TopicPartitionId(topic, "orders", 1))))
-          .isFalse();
+      assertThat(await(open.know(id, new TopicPartitionId(topic, "orders", 0)))).isTrue();
+      assertThat(await(open.know(id, new TopicPartitionId(topic, "orders", 1)))).isFalse();
       // Questions that wait together share a request, in which an id may be repeated.
       List<CompletableFuture<Boolean>> many =
           IntStream.range(0, 200)
               .mapToObj(i -> open.know(id, new TopicPartitionId(topic, "orders", 0)))
               .toList();
-      assertThat(many).allMatch(TestNodes::await);
-      assertThat(TestNodes.await(open.know(id + 1, new TopicPartitionId(topic, "orders", 0))))
-          .isFalse();
+      assertThat(many).allMatch(Await::await);
+      assertThat(await(open.know(id + 1, new TopicPartitionId(topic, "orders", 0)))).isFalse();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -145,8 +146,7 @@ class PrivateApisTest {
     var prober =
         new ConnectionConfig("test", TIMEOUT, 1, FrameLimits.DEFAULT, false, "millrace-probe", "1");
 
-    Connection connection =
-        TestNodes.await(broker.connect(broker.node.listeners().get(1).port(), prober));
+    Connection connection = await(broker.connect(broker.node.listeners().get(1).port(), prober));
 
     assertThat(connection.versions().range(ApiKey.SASL_HANDSHAKE)).isNotNull();
   }
@@ -180,7 +180,7 @@ class PrivateApisTest {
     Connection connection = broker.connect("bob", "test");
 
     for (short asked : List.of(version, (short) 0)) {
-      var answer = (ApiVersionsResponse) TestNodes.await(connection.send(request, asked, TIMEOUT));
+      var answer = (ApiVersionsResponse) await(connection.send(request, asked, TIMEOUT));
       assertThat(answer.apiKeys()).isNotEmpty().allMatch(api -> api.apiKey() < 1_000);
     }
   }
@@ -193,7 +193,7 @@ class PrivateApisTest {
 
     broker.grant();
 
-    assertThat(TestNodes.await(watch).changes()).isEmpty();
+    assertThat(await(watch).changes()).isEmpty();
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.health.Check;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class QueueUpkeepTest {
 
   @BeforeEach
   void configure(@TempDir Path directory) {
-    config = TestNodes.single(directory);
+    config = EmbeddedCluster.planNode(directory);
     config.putAll(
         Map.of(
             "offsets.topic.num.partitions",
@@ -61,9 +61,7 @@ class QueueUpkeepTest {
   }
 
   private void start() {
-    node =
-        TestNodes.await(
-            Node.start(NodeConfig.from(config), NodeProgress.SILENT, health.environment()));
+    node = EmbeddedCluster.startNode(config, health.environment());
     admin = Admin.create(client());
   }
 

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static io.millrace.protocol.acl.AclOperation.READ;
 import static io.millrace.server.GuardedNode.allow;
+import static io.millrace.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -295,7 +296,7 @@ class QueueViewsTest {
   }
 
   private static ResponseMessage send(Connection connection, RequestMessage request) {
-    return TestNodes.await(connection.send(request, BY_NAME, Duration.ofMinutes(1)));
+    return await(connection.send(request, BY_NAME, Duration.ofMinutes(1)));
   }
 
   private static boolean fails(ResponseMessage response) {

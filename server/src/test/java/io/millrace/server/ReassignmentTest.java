@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -51,25 +50,17 @@ class ReassignmentTest {
   private static final int RECORD_BYTES = 10_000;
 
   @TempDir Path directory;
-  private final List<io.millrace.server.Node> nodes = new ArrayList<>();
+  private EmbeddedCluster cluster;
   private Map<String, Object> client;
   private Admin admin;
 
   @BeforeEach
   void start() throws Exception {
-    List<Properties> configs = TestNodes.cluster(directory, 3);
+    List<Properties> configs = EmbeddedCluster.plan(directory, 3);
     configs.forEach(config -> config.setProperty("replica.lag.time.max.ms", "1500"));
-    configs.stream()
-        .map(config -> CompletableFuture.supplyAsync(() -> TestNodes.start(config)))
-        .toList()
-        .forEach(node -> nodes.add(TestNodes.await(node)));
+    cluster = EmbeddedCluster.start(configs);
     client = new HashMap<>();
-    client.put(
-        "bootstrap.servers",
-        configs.stream()
-            .map(
-                config -> config.getProperty("listeners").split(",")[0].replace("PLAINTEXT://", ""))
-            .collect(Collectors.joining(",")));
+    client.put("bootstrap.servers", cluster.ids().stream().map(cluster::address).toList());
     admin = Admin.create(client);
     admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1))))).all().get();
     produce();
@@ -78,7 +69,7 @@ class ReassignmentTest {
   @AfterEach
   void stop() {
     admin.close(Duration.ZERO);
-    nodes.stream().map(io.millrace.server.Node::stop).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
@@ -177,7 +168,7 @@ class ReassignmentTest {
   }
 
   private List<Integer> brokersWithLog() {
-    return nodes.stream()
+    return cluster.running().stream()
         .map(node -> node.config().quorum().nodeId())
         .filter(id -> directory.resolve("node-" + id).resolve(TOPIC + "-0").toFile().exists())
         .toList();

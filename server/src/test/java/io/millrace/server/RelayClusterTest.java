@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -211,7 +211,7 @@ class RelayClusterTest {
       sent.add(producer.send(new ProducerRecord<>(topic, key, VALUE)));
     }
     for (Future<RecordMetadata> one : sent) {
-      one.get(TestNodes.START_SECONDS, TimeUnit.SECONDS);
+      one.get(Await.USUAL_LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -226,7 +226,7 @@ class RelayClusterTest {
       consumer.seek(partition, 0);
       Await.arrival(
           "all records",
-          Duration.ofSeconds(TestNodes.START_SECONDS),
+          Await.USUAL_LIMIT,
           () -> {
             for (var record : consumer.poll(Duration.ofMillis(100))) {
               keys.add(record.value().equals(VALUE) ? record.key() : "changed");

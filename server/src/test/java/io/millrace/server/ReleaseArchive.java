@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ShiftedClock;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -53,13 +52,10 @@ public record ReleaseArchive(List<Properties> configs, Clock clock) {
     }
     ShiftedClock clock = new ShiftedClock(Clock.system());
     clock.setError(Duration.ofMillis(writtenMillis + DOWNTIME_MILLIS - clock.wallMillis()));
-    return new ReleaseArchive(TestNodes.cluster(directory, nodes), clock);
+    return new ReleaseArchive(EmbeddedCluster.plan(directory, nodes), clock);
   }
 
-  List<CompletableFuture<Node>> start() {
-    NodeEnvironment environment = NodeEnvironment.embedded().withClock(clock);
-    return configs.stream()
-        .map(config -> Node.start(NodeConfig.from(config), NodeProgress.SILENT, environment))
-        .toList();
+  EmbeddedCluster start() {
+    return EmbeddedCluster.start(configs, NodeEnvironment.embedded().withClock(clock));
   }
 }

@@ -1,9 +1,11 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.history.MarkFile;
 import io.millrace.testing.Await;
 import java.io.IOException;
@@ -125,7 +127,7 @@ class ReleaseDataTest {
               }
             });
     try {
-      assertThat(TestNodes.await(waiting)).contains("stop all nodes");
+      assertThat(await(waiting)).contains("stop all nodes");
     } finally {
       start.cancel(false);
       Await.awaitTrue(
@@ -165,20 +167,10 @@ class ReleaseDataTest {
 
   /** Starts the nodes, checks their content, and kills them. */
   private static void assertOpensWhole(ReleaseArchive archive) throws Exception {
-    List<CompletableFuture<Node>> nodes = archive.start();
-    try {
-      nodes.forEach(TestNodes::await);
-      Map<String, Object> client =
-          Map.of("bootstrap.servers", "localhost:" + nodes.get(0).join().port());
+    try (EmbeddedCluster cluster = archive.start()) {
+      Map<String, Object> client = Map.of("bootstrap.servers", cluster.address(1));
       assertRecords(client);
       assertState(client);
-    } finally {
-      nodes.forEach(node -> node.cancel(false));
-      nodes.stream()
-          .filter(node -> !node.isCompletedExceptionally())
-          .map(node -> node.join().kill())
-          .toList()
-          .forEach(TestNodes::await);
     }
   }
 

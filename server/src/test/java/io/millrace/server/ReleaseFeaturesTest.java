@@ -45,7 +45,7 @@ class ReleaseFeaturesTest {
                 "remote.storage.max.lag.ms",
                 "1000"));
 
-    try (Node node = TestNodes.await(archive.start().get(0));
+    try (Node node = archive.start().node(1);
         Admin admin = Admin.create(Map.of("bootstrap.servers", address(node)))) {
       assertThat(read(node, HISTORY, 2)).containsExactly("first", "second");
       assertThat(read(node, new TopicPartition("latest", 0), 2)).containsExactly("1", "2");
@@ -77,7 +77,7 @@ class ReleaseFeaturesTest {
         IntStream.range(0, 110).filter(i -> i % 20 < 10).mapToObj(Integer::toString).toList();
     ReleaseArchive archive = ReleaseArchive.unpack(release + "-segments", 1, directory);
 
-    try (Node node = TestNodes.await(archive.start().get(0));
+    try (Node node = archive.start().node(1);
         Admin admin = Admin.create(Map.of("bootstrap.servers", address(node)))) {
       assertThat(read(node, log, committed.size())).isEqualTo(committed);
       for (int i = 0; i < 110; i += 7) {

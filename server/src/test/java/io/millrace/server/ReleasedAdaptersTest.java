@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import io.millrace.server.acl.Authorizer;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.identity.AuditLog;
@@ -155,11 +157,11 @@ class ReleasedAdaptersTest {
   void storageUpkeep_savesOffsets_thatARestoreDoesNotRewind(@TempDir Path directory)
       throws IOException {
     Path bucket = Files.createDirectory(directory.resolve("bucket"));
-    Properties properties = TestNodes.single(directory.resolve("node"));
+    Properties properties = EmbeddedCluster.planNode(directory.resolve("node"));
     properties.setProperty("offsets.topic.num.partitions", "1");
     properties.setProperty("remote.storage.url", "file://" + bucket);
     properties.setProperty("remote.storage.backup.interval.ms", "86400000");
-    try (Node node = TestNodes.start(properties)) {
+    try (Node node = EmbeddedCluster.startNode(properties)) {
       createTieredTopic(node, "orders");
       GroupCalls.awaitCoordinator(List.of(node), "billing");
       properties.setProperty("remote.storage.backup.interval.ms", "100");
@@ -218,6 +220,6 @@ class ReleasedAdaptersTest {
     ApiKey api = request.apiKey();
     var context =
         new RequestContext(api, api.highestVersion(), false, 1, "test", "PLAINTEXT", peer);
-    return requireNonNull(TestNodes.await(processor.process(context, request)).message());
+    return requireNonNull(await(processor.process(context, request)).message());
   }
 }

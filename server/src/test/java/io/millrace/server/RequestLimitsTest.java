@@ -11,6 +11,7 @@ import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.network.ConnectionException;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.network.RequestLimits;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -44,16 +45,13 @@ class RequestLimitsTest {
             .allowAutoTopicCreation(false)
             .build();
 
-    Node node = TestNodes.start(TestNodes.single(directory));
-    try {
+    try (Node node = EmbeddedCluster.startNode(EmbeddedCluster.planNode(directory))) {
       for (RequestMessage request : refused) {
         assertThatThrownBy(() -> GroupCalls.send(node, request))
             .rootCause()
             .isInstanceOf(ConnectionException.class);
       }
       assertThat(((MetadataResponse) GroupCalls.send(node, repeated)).topics()).hasSize(1);
-    } finally {
-      TestNodes.await(node.stop());
     }
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.server.history.MarkFile;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileTrees;
@@ -11,11 +11,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -33,19 +31,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullUnmarked // an unexpected null fails the test
 class RestoreTest {
   @TempDir Path directory;
-  private final List<CompletableFuture<Node>> nodes = new ArrayList<>();
+  private final EmbeddedCluster cluster =
+      EmbeddedCluster.stopped(3, this::settings, id -> NodeEnvironment.ofProcess());
   private Properties first;
-  private Node controller;
-  private Node two;
-  private Node three;
+  private String dataOfTwo = "2";
 
   @AfterEach
   void stopAll() {
-    for (int i = nodes.size() - 1; i >= 0; i--) {
-      if (!nodes.get(i).cancel(false)) {
-        nodes.get(i).join().close();
-      }
-    }
+    cluster.close();
   }
 
   /** Without marks, as with release 1.1.0. A snapshot also lacks the file of the clean stop. */
@@ -54,26 +47,27 @@ class RestoreTest {
   void restoredLastInSyncReplica_copiesTheNewerRecords(boolean snapshot) throws Exception {
     startWithReplicas(2, 3);
     send();
-    two.close();
+    cluster.stop(2);
     FileTrees.copy(directory.resolve("2"), directory.resolve("backup"));
     Files.delete(markOf("backup"));
-    two = TestNodes.await(start(2, "2"));
+    start(2);
     send();
     send();
-    three.close();
-    two.close();
+    cluster.stop(3);
+    cluster.stop(2);
     Await.awaitTrue(() -> state().isr().equals(List.of(2)));
 
+    dataOfTwo = "backup";
     if (snapshot) {
       Files.delete(directory.resolve("backup/.clean-shutdown"));
-      TestNodes.await(start(2, "backup"));
+      start(2);
       Await.awaitTrue(() -> state().leader() == 2);
-      TestNodes.await(start(3, "3"));
+      start(3);
     } else {
-      CompletableFuture<Node> restored = start(2, "backup");
-      TestNodes.await(start(3, "3"));
+      cluster.begin(2);
+      start(3);
       Await.awaitTrue(() -> state().leader() == 3);
-      TestNodes.await(restored);
+      start(2);
     }
 
     assertThat(send()).isEqualTo(3);
@@ -86,14 +80,14 @@ class RestoreTest {
     takeSnapshot();
     send();
     send();
-    three.close();
-    two.close();
+    cluster.stop(3);
+    cluster.stop(2);
     Await.awaitTrue(() -> state().isr().equals(List.of(2)));
 
     startFromBackup();
     assertThat(state().hasLeader()).isFalse();
 
-    TestNodes.await(start(3, "3"));
+    start(3);
     assertThat(send()).isEqualTo(3);
   }
 
@@ -103,16 +97,15 @@ class RestoreTest {
     send();
     takeSnapshot();
     send();
-    TestNodes.await(two.kill());
-    two = TestNodes.await(start(2, "2"));
+    cluster.kill(2);
+    start(2);
     assertThat(send()).isEqualTo(2);
-    TestNodes.await(two.kill());
-
-    for (int attempt = 0; attempt < 2; attempt++) { // a restart is not the operator's decision
-      two.close();
-      startFromBackup();
-      assertThat(state().lost()).isTrue();
-    }
+    cluster.kill(2);
+    startFromBackup();
+    assertThat(state().lost()).isTrue();
+    cluster.stop(2); // a restart is not the operator's decision
+    startFromBackup();
+    assertThat(state().lost()).isTrue();
     try (Admin admin = Admin.create(client())) {
       admin.electLeaders(ElectionType.UNCLEAN, null).all().get();
     }
@@ -120,11 +113,10 @@ class RestoreTest {
   }
 
   private void startWithReplicas(Integer... replicas) throws Exception {
-    first = TestNodes.single(directory.resolve("1"));
-    controller = TestNodes.start(first);
-    nodes.add(CompletableFuture.completedFuture(controller));
-    two = TestNodes.await(start(2, "2"));
-    three = replicas.length > 1 ? TestNodes.await(start(3, "3")) : null;
+    first = EmbeddedCluster.planNode(directory.resolve("1"));
+    for (int id = 1; id <= 1 + replicas.length; id++) {
+      start(id);
+    }
     try (Admin admin = Admin.create(client())) {
       admin
           .createTopics(
@@ -151,16 +143,24 @@ class RestoreTest {
 
   /** Returns when {@link #state} shows the effects of the start. */
   private void startFromBackup() {
-    two = TestNodes.await(start(2, "backup"));
-    long revision = two.image().revision();
-    Await.awaitTrue(() -> controller.image().revision() >= revision);
+    dataOfTwo = "backup";
+    start(2);
+    long revision = cluster.node(2).image().revision();
+    Await.awaitTrue(() -> cluster.node(1).image().revision() >= revision);
   }
 
   private Path markOf(String data) {
     return directory.resolve(data).resolve(MarkFile.NAME);
   }
 
-  private CompletableFuture<Node> start(int id, String data) {
+  private void start(int id) {
+    cluster.launch(List.of(id));
+  }
+
+  private Properties settings(int id) {
+    if (id == 1) {
+      return first;
+    }
     Properties properties = (Properties) first.clone();
     properties.putAll(
         Map.of(
@@ -171,19 +171,18 @@ class RestoreTest {
             "listeners",
             "PLAINTEXT://localhost:0",
             "log.dirs",
-            directory.resolve(data).toString(),
+            directory.resolve(id == 2 ? dataOfTwo : "3").toString(),
             "replica.lag.time.max.ms",
             "1500"));
-    nodes.add(Node.start(NodeConfig.from(properties), NodeProgress.SILENT));
-    return nodes.get(nodes.size() - 1);
+    return properties;
   }
 
   private PartitionImage state() {
-    return controller.image().topics().topic("t").partition(0);
+    return cluster.node(1).image().topics().topic("t").partition(0);
   }
 
   private Map<String, Object> client() {
-    return Map.of("bootstrap.servers", "localhost:" + controller.port());
+    return Map.of("bootstrap.servers", "localhost:" + cluster.node(1).port());
   }
 
   /** Returns the offset of the record. */

@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.FreePorts;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,33 +20,38 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are only a voter or only a broker, started in the wrong order. */
 class RolesTest {
+  private static final int VOTER = 3;
   private static final int SESSION_MS = 2_000;
 
   /** Longer than a busy machine needs, shorter than a test may take. */
   private static final int PATIENCE_S = 5;
 
+  private final List<Integer> ports = FreePorts.find(3);
+  private final EmbeddedCluster cluster =
+      EmbeddedCluster.stopped(3, this::settings, id -> NodeEnvironment.ofProcess());
   @TempDir Path directory;
+
+  @BeforeEach
+  void startBrokersBeforeTheVoter() {
+    cluster.launch(List.of(1, 2, VOTER));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
 
   @Test
   void separateVoterAndBrokers_formOneCluster() throws Exception {
-    // given: brokers wait for the voter
-    List<Integer> ports = FreePorts.find(3);
-    String voters = "9@localhost:" + ports.get(0);
-    CompletableFuture<Node> first = Node.start(broker(1, ports.get(1), voters));
-    CompletableFuture<Node> second = Node.start(broker(2, ports.get(2), voters));
 
-    // when
-    Node voter = TestNodes.start(voter(ports.get(0), voters));
-    Node one = TestNodes.await(first);
-    Node two = TestNodes.await(second);
-
-    // then
-    Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + one.port());
+    Map<String, Object> client = Map.of("bootstrap.servers", cluster.address(1));
     try (Admin admin = Admin.create(client);
         KafkaProducer<byte[], byte[]> producer =
             new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -61,25 +65,14 @@ class RolesTest {
             .isEqualTo(i / 4);
       }
       assertThat(admin.describeCluster().nodes().get(20, TimeUnit.SECONDS)).hasSize(2);
-    } finally {
-      two.close();
-      one.close();
-      voter.close();
     }
   }
 
   @Test
   void onlyVoterStopped_readsAndWritesContinue() throws Exception {
     // given
-    List<Integer> ports = FreePorts.find(3);
-    String voters = "9@localhost:" + ports.get(0);
-    CompletableFuture<Node> first = Node.start(broker(1, ports.get(1), voters));
-    CompletableFuture<Node> second = Node.start(broker(2, ports.get(2), voters));
-    Node voter = TestNodes.start(voter(ports.get(0), voters));
-    Node one = TestNodes.await(first);
-    Node two = TestNodes.await(second);
     Map<String, Object> client = new HashMap<>();
-    client.put("bootstrap.servers", "localhost:" + one.port());
+    client.put("bootstrap.servers", cluster.address(1));
     client.put("group.id", "readers");
     client.put("auto.offset.reset", "earliest");
     try (Admin admin = Admin.create(client);
@@ -93,7 +86,7 @@ class RolesTest {
       Await.awaitTrue(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
 
       // when
-      voter.close();
+      cluster.stop(VOTER);
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * SESSION_MS);
       int sent = 0;
       int read = 0;
@@ -109,30 +102,19 @@ class RolesTest {
 
       // then
       assertThat(read).isEqualTo(sent).isGreaterThan(20);
-    } finally {
-      two.close();
-      one.close();
     }
   }
 
-  private Properties voter(int port, String voters) {
-    Properties controller = new Properties();
-    controller.setProperty("node.id", "9");
-    controller.setProperty("process.roles", "controller");
-    controller.setProperty("listeners", "CONTROLLER://localhost:" + port);
-    controller.setProperty("controller.quorum.voters", voters);
-    controller.setProperty("log.dirs", directory.resolve("voter").toString());
-    return controller;
-  }
-
-  private NodeConfig broker(int id, int port, String voters) {
-    Properties properties = new Properties();
-    properties.setProperty("node.id", Integer.toString(id));
-    properties.setProperty("process.roles", "broker");
-    properties.setProperty("broker.session.timeout.ms", Integer.toString(SESSION_MS));
-    properties.setProperty("listeners", "PLAINTEXT://localhost:" + port);
-    properties.setProperty("controller.quorum.voters", voters);
-    properties.setProperty("log.dirs", directory.resolve("broker-" + id).toString());
-    return NodeConfig.from(properties);
+  private Properties settings(int id) {
+    Properties properties = EmbeddedCluster.plan(directory, ports, List.of()).get(id - 1);
+    String voter = "localhost:" + ports.get(VOTER - 1);
+    properties.setProperty("controller.quorum.voters", VOTER + "@" + voter);
+    if (id == VOTER) {
+      properties.setProperty("process.roles", "controller");
+      properties.setProperty("listeners", "CONTROLLER://" + voter);
+    } else {
+      properties.setProperty("broker.session.timeout.ms", Integer.toString(SESSION_MS));
+    }
+    return properties;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,10 +57,10 @@ class RollingProtocolChangeTest {
 
   @BeforeEach
   void start() throws Exception {
-    Properties properties = TestNodes.single(directory);
+    Properties properties = EmbeddedCluster.planNode(directory);
     properties.setProperty("offsets.topic.num.partitions", "2");
     properties.setProperty("group.consumer.heartbeat.interval.ms", "200");
-    node = TestNodes.start(properties);
+    node = EmbeddedCluster.startNode(properties);
     try (Admin admin = Admin.create(client())) {
       admin
           .createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))

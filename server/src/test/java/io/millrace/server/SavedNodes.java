@@ -1,10 +1,12 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileTrees;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -56,18 +57,18 @@ final class SavedNodes {
   private final int partitions;
   private final List<Properties> plan;
   private final List<String> committed = new ArrayList<>();
-  private List<Node> running = List.of();
+  private final EmbeddedCluster cluster;
 
   SavedNodes(Path directory, int count, int partitions) throws Exception {
     this.directory = directory;
     this.partitions = partitions;
-    this.plan = TestNodes.cluster(directory.resolve("live"), count);
+    this.plan = EmbeddedCluster.plan(directory.resolve("live"), count);
     for (Properties node : plan) {
       node.setProperty("offsets.topic.num.partitions", "1");
       node.setProperty("transaction.state.log.num.partitions", "1");
       node.setProperty("delete.topic.grace.ms", "3600000");
     }
-    start();
+    cluster = EmbeddedCluster.start(plan, health.environment());
     try (Admin admin = admin()) {
       Map<Integer, List<Integer>> replicas = new HashMap<>();
       partitions()
@@ -139,23 +140,15 @@ final class SavedNodes {
   }
 
   void start() {
-    var starts =
-        plan.stream()
-            .map(
-                node ->
-                    Node.start(NodeConfig.from(node), new NodeProgress() {}, health.environment()))
-            .toList();
-    running = starts.stream().map(TestNodes::await).toList();
+    cluster.launch(cluster.ids());
   }
 
   void stop() {
-    running.stream().map(Node::stop).toList().forEach(TestNodes::await);
-    running = List.of();
+    cluster.stopTogether(cluster.runningIds());
   }
 
   void kill() {
-    running.stream().map(Node::kill).toList().forEach(TestNodes::await);
-    running = List.of();
+    cluster.killTogether(cluster.runningIds());
   }
 
   void recoverQuorum() throws IOException {
@@ -196,7 +189,7 @@ final class SavedNodes {
 
   /** Asks for an election where node 1 could lead but does not. */
   private boolean isLedByFirst(Admin admin, List<Integer> wanted) {
-    var topic = running.get(running.size() - 1).image().topics().topic(TOPIC);
+    var topic = cluster.node(plan.size()).image().topics().topic(TOPIC);
     if (topic == null) {
       return false;
     }
@@ -205,7 +198,7 @@ final class SavedNodes {
     if (!others.isEmpty()
         && others.stream().allMatch(at -> topic.partitions().get(at).isr().contains(1))) {
       var election = admin.electLeaders(ElectionType.PREFERRED, topicPartitions(others));
-      TestNodes.await(election.partitions().toCompletionStage().toCompletableFuture());
+      await(election.partitions().toCompletionStage().toCompletableFuture());
     }
     return others.isEmpty();
   }
@@ -218,7 +211,7 @@ final class SavedNodes {
     Map<Integer, List<String>> read = new TreeMap<>();
     wanted.forEach(at -> read.put(at, new ArrayList<>()));
     String last = committed.get(committed.size() - 1);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TestNodes.START_SECONDS);
+    long deadline = System.nanoTime() + Await.USUAL_LIMIT.toNanos();
     try (var consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(topicPartitions(wanted));
@@ -241,8 +234,7 @@ final class SavedNodes {
   }
 
   private Map<String, Object> client() {
-    return Map.of(
-        "bootstrap.servers", "localhost:" + running.get(0).port(), "retry.backoff.ms", 20);
+    return Map.of("bootstrap.servers", cluster.address(1), "retry.backoff.ms", 20);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.server.TestNodes.await;
+import static io.millrace.testing.Await.await;
 import static io.millrace.testing.Await.awaitTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,7 +29,8 @@ import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.protocol.tls.Transition;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,10 +67,10 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuringClusterTest {
   private static final TestAuthority CA = new TestAuthority("ca");
   private static final TestAuthority.Issued ADMIN = CA.issue("CN=admin");
-  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+  private static final Duration TIMEOUT = Await.USUAL_LIMIT;
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-  private static final List<Node> nodes = new ArrayList<>();
+  private static EmbeddedCluster cluster;
   private static final AtomicInteger acknowledged = new AtomicInteger();
   private static List<Properties> configs = List.of();
   private static NetworkLoops loops;
@@ -77,11 +78,8 @@ class SecuringClusterTest {
   @BeforeAll
   static void secureUnderLoad(@TempDir Path directory) throws Exception {
     loops = new NetworkLoops("test", 1);
-    configs = TestNodes.cluster(directory, 3);
-    configs.stream()
-        .map(config -> Node.start(NodeConfig.from(config)))
-        .toList()
-        .forEach(start -> nodes.add(await(start)));
+    configs = EmbeddedCluster.plan(directory, 3);
+    cluster = EmbeddedCluster.start(configs);
     try (Admin admin = Admin.create(client(false))) {
       admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 3))).all().get();
     }
@@ -106,8 +104,7 @@ class SecuringClusterTest {
 
   @AfterAll
   static void stop() {
-    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
-    nodes.clear();
+    cluster.close();
     acknowledged.set(0);
     loops.close();
   }
@@ -120,14 +117,13 @@ class SecuringClusterTest {
         CompletableFuture.runAsync(
             () -> produce(settings, rolling), task -> new Thread(task, "load").start());
     try {
-      for (int i = 0; i < nodes.size(); i++) {
-        await(nodes.get(i).stop());
+      for (int id : cluster.ids()) {
+        cluster.stop(id);
         int before = acknowledged.get();
         awaitTrue(() -> acknowledged.get() > before + 1 || load.isDone());
-        configs.get(i).setProperty("security.transition", stage);
-        Node node = TestNodes.start(configs.get(i));
-        nodes.set(i, node);
-        awaitTrue(() -> orders(node).isr().size() == 3);
+        configs.get(id - 1).setProperty("security.transition", stage);
+        cluster.restart(List.of(id));
+        awaitTrue(() -> orders(cluster.node(id)).isr().size() == 3);
       }
       assertThat(plainConnections() == 0).isEqualTo(clientUsesTls);
     } finally {
@@ -221,7 +217,7 @@ class SecuringClusterTest {
         await(
             VoterConnection.connect(
                 new ControllerNetwork(loops, trust),
-                Advertised.controller(nodes.get(0).config()),
+                Advertised.controller(cluster.node(1).config()),
                 TIMEOUT))) {
       return await(connection.call(request, TIMEOUT.toNanos()));
     }
@@ -233,7 +229,7 @@ class SecuringClusterTest {
             Connection.connect(
                 loops,
                 "localhost",
-                nodes.get(0).port(),
+                cluster.node(1).port(),
                 ConnectionConfig.withClientId("test").withSecurity(security)));
     FetchRequest request = FetchRequest.builder().replicaId(replica).sessionEpoch(-1).build();
     return ErrorCode.forCode(
@@ -245,7 +241,7 @@ class SecuringClusterTest {
   }
 
   private static long plainConnections() {
-    return nodes.stream()
+    return cluster.running().stream()
         .mapToLong(node -> node.metrics().getValues().getOrDefault("plain-connections", 0L))
         .sum();
   }
@@ -253,7 +249,8 @@ class SecuringClusterTest {
   private static Map<String, Object> client(boolean tls) {
     Map<String, Object> settings = new HashMap<>(CA.stores(ADMIN));
     settings.put(
-        "bootstrap.servers", nodes.stream().map(node -> "localhost:" + node.port()).toList());
+        "bootstrap.servers",
+        cluster.running().stream().map(node -> "localhost:" + node.port()).toList());
     settings.put("security.protocol", tls ? "SSL" : "PLAINTEXT");
     settings.put("retry.backoff.max.ms", 100);
     settings.put("reconnect.backoff.max.ms", 100);

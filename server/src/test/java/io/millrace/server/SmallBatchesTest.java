@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,29 +34,30 @@ class SmallBatchesTest {
 
   @TempDir Path directory;
   private final NodeHealth health = new NodeHealth();
-  private final List<Node> nodes = new ArrayList<>();
+  private EmbeddedCluster cluster;
   private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
   private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(4);
+
+  @BeforeEach
+  void start() {
+    List<Properties> configs = EmbeddedCluster.plan(directory, 2);
+    for (Properties config : configs) {
+      config.setProperty("broker.rack", "rack-" + config.getProperty("node.id"));
+      config.setProperty("remote.storage.url", directory.resolve("store").toUri().toString());
+    }
+    cluster = EmbeddedCluster.start(configs, health.environment());
+  }
 
   @AfterEach
   void stop() {
     senders.shutdownNow();
     producers.forEach(producer -> producer.close(Duration.ZERO));
-    nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
   void onlyTheProducerThatIsHeldBack_isNamed_untilItCloses() throws Exception {
     // given
-    List<Properties> configs = TestNodes.cluster(directory, 2);
-    for (Properties config : configs) {
-      config.setProperty("broker.rack", "rack-" + config.getProperty("node.id"));
-      config.setProperty("remote.storage.url", directory.resolve("store").toUri().toString());
-    }
-    configs.stream()
-        .map(one -> Node.start(NodeConfig.from(one), NodeProgress.SILENT, health.environment()))
-        .toList()
-        .forEach(node -> nodes.add(TestNodes.await(node)));
     try (Admin admin = Admin.create(client())) {
       var topic =
           new NewTopic("orders", Map.of(0, List.of(1, 2), 1, List.of(1, 2)))
@@ -86,7 +88,7 @@ class SmallBatchesTest {
   }
 
   private Map<String, Object> client() {
-    return new HashMap<>(Map.of("bootstrap.servers", "localhost:" + nodes.get(0).port()));
+    return new HashMap<>(Map.of("bootstrap.servers", "localhost:" + cluster.node(1).port()));
   }
 
   private KafkaProducer<byte[], byte[]> send(

@@ -1,9 +1,10 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,22 +44,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Kafka's own clients on topics whose records are only in a directory store. */
 class TieredClientsTest {
   @TempDir static Path directory;
-  private static List<Node> nodes;
+  private static EmbeddedCluster cluster;
   private static Admin admin;
 
   @BeforeAll
   static void start() {
-    List<CompletableFuture<Node>> starting = new ArrayList<>();
-    for (Properties config : TestNodes.cluster(directory, 2)) {
+    List<Properties> plan = EmbeddedCluster.plan(directory, 2);
+    for (Properties config : plan) {
       config.setProperty("offsets.topic.num.partitions", "1");
       config.setProperty("transaction.state.log.num.partitions", "1");
       config.setProperty("share.coordinator.state.topic.num.partitions", "1");
       config.setProperty("remote.storage.url", directory.resolve("bucket").toUri().toString());
       config.setProperty("remote.storage.max.lag.ms", "1000");
       config.setProperty("log.retention.check.interval.ms", "100");
-      starting.add(Node.start(NodeConfig.from(config)));
     }
-    nodes = starting.stream().map(TestNodes::await).toList();
+    cluster = EmbeddedCluster.start(plan);
     admin = Admin.create(client(Map.of()));
     create("checked", 1);
   }
@@ -67,7 +66,7 @@ class TieredClientsTest {
   @AfterAll
   static void stop() {
     admin.close();
-    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
@@ -235,7 +234,7 @@ class TieredClientsTest {
 
   private static Map<String, Object> client(Map<String, String> extra) {
     Map<String, Object> config = new HashMap<>(extra);
-    config.put("bootstrap.servers", "localhost:" + nodes.get(0).port());
+    config.put("bootstrap.servers", "localhost:" + cluster.node(1).port());
     return config;
   }
 }

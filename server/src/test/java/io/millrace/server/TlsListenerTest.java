@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static io.millrace.testing.Await.awaitTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +10,7 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.tls.TestAuthority;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +56,7 @@ class TlsListenerTest {
     keyStore =
         Files.writeString(
             directory.resolve("node.pem"), CA.issue("CN=broker", Duration.ofDays(1)).pem());
-    config = TestNodes.single(directory.resolve("data"));
+    config = EmbeddedCluster.planNode(directory.resolve("data"));
     config.putAll(
         Map.of(
             "listeners",
@@ -75,7 +77,7 @@ class TlsListenerTest {
             "20",
             "transaction.state.log.num.partitions",
             "1"));
-    node = TestNodes.start(config);
+    node = EmbeddedCluster.startNode(config);
   }
 
   @AfterAll
@@ -103,7 +105,7 @@ class TlsListenerTest {
       producer.commitTransaction();
     }
     node.close();
-    node = TestNodes.start(config);
+    node = EmbeddedCluster.startNode(config);
 
     settings.putAll(client("CN=admin"));
     List<String> read = new ArrayList<>();
@@ -163,7 +165,7 @@ class TlsListenerTest {
 
   private static void connect(int port, String subject) {
     try (NetworkLoops loops = new NetworkLoops("test", 1)) {
-      TestNodes.await(
+      await(
           Connection.connect(
               loops,
               "localhost",

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.TopicImage;
@@ -59,7 +60,7 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.Records;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -96,15 +97,15 @@ class WideRequestsTest {
   private static final String LONG_NAME = "n".repeat(240);
 
   @TempDir static Path directory;
-  private static List<Properties> configs;
-  private static Node leader;
-  private static Node follower;
+
+  private static EmbeddedCluster cluster;
+
   private static NetworkLoops network;
   private static Connection connection;
 
   @BeforeAll
   static void startNodes() {
-    configs = TestNodes.cluster(directory, 2);
+    List<Properties> configs = EmbeddedCluster.plan(directory, 2);
     for (Properties config : configs) {
       config.setProperty("offsets.topic.num.partitions", "1");
       config.setProperty("transaction.state.log.num.partitions", "1");
@@ -112,9 +113,7 @@ class WideRequestsTest {
       config.setProperty("authorizer.class.name", "standard");
       config.setProperty("super.users", "User:ANONYMOUS");
     }
-    var starting = configs.stream().map(NodeConfig::from).map(Node::start).toList();
-    leader = TestNodes.await(starting.get(0));
-    follower = TestNodes.await(starting.get(1));
+    cluster = EmbeddedCluster.start(configs);
     network = new NetworkLoops("test", 1);
     connection = connect();
   }
@@ -122,7 +121,7 @@ class WideRequestsTest {
   @AfterAll
   static void stopNodes() {
     network.close();
-    List.of(leader.kill(), follower.kill()).forEach(TestNodes::await);
+    cluster.close();
   }
 
   @Test
@@ -145,7 +144,7 @@ class WideRequestsTest {
     var epochs = all(i -> new OffsetForLeaderPartition(i, -1, 0));
     succeed(new OffsetForLeaderEpochRequest(-1, List.of(new OffsetForLeaderTopic(TOPIC, epochs))));
     var replicas = List.of(new AlterReplicaLogDirTopic(TOPIC, all(i -> i)));
-    String sameDirectory = configs.get(0).getProperty("log.dirs");
+    String sameDirectory = directory.resolve("node-1").toString();
     succeed(
         new AlterReplicaLogDirsRequest(List.of(new AlterReplicaLogDir(sameDirectory, replicas))));
 
@@ -163,7 +162,7 @@ class WideRequestsTest {
     succeed(
         createTopics(List.of(new CreatableTopic("busy", -1, (short) -1, onLeader, List.of())))
             .build());
-    Uuid id = Objects.requireNonNull(leader.image().topics().topic("busy")).id();
+    Uuid id = Objects.requireNonNull(cluster.node(1).image().topics().topic("busy")).id();
     var batch =
         new RecordBatchBuilder(100).append(System.currentTimeMillis(), null, new byte[1]).build();
     List<Connection> clients = many(4, i -> connect());
@@ -205,7 +204,7 @@ class WideRequestsTest {
     var asked = many(names.size(), i -> MetadataRequestTopic.builder().name(names.get(i)).build());
     send(MetadataRequest.builder().topics(asked).allowAutoTopicCreation(true).build());
     Await.awaitTrue(
-        () -> names.stream().allMatch(leader.image().topics().idsByName()::containsKey));
+        () -> names.stream().allMatch(cluster.node(1).image().topics().idsByName()::containsKey));
 
     succeed(
         new CreatePartitionsRequest(
@@ -268,14 +267,14 @@ class WideRequestsTest {
                         ByteBuffer.allocate(8),
                         ByteBuffer.allocate(32)))));
 
-    assertThat(leader.image().acls().size()).isEqualTo(4_500);
-    assertThat(leader.image().credentials().users().size()).isEqualTo(1_100);
+    assertThat(cluster.node(1).image().acls().size()).isEqualTo(4_500);
+    assertThat(cluster.node(1).image().credentials().users().size()).isEqualTo(1_100);
   }
 
   /** Afterwards no records are in the leader's memory. */
   private static void restartLeader() {
-    TestNodes.await(leader.stop());
-    leader = TestNodes.start(configs.get(0));
+    cluster.stop(1);
+    cluster.launch(List.of(1));
     connection = connect();
     Await.eventually(() -> succeed(listOffsets(-1)));
   }
@@ -322,7 +321,7 @@ class WideRequestsTest {
     succeed(
         new IncrementalAlterConfigsRequest(
             List.of(new AlterConfigsResource((byte) 32, "queue", settings)), false));
-    Node coordinator = GroupCalls.awaitCoordinator(List.of(leader, follower), "queue");
+    Node coordinator = GroupCalls.awaitCoordinator(cluster.running(), "queue");
     var join = new ShareGroupHeartbeatRequest("queue", "member", 0, null, List.of(TOPIC));
     Await.eventually(() -> assertThat(errorsOf(GroupCalls.send(coordinator, join))).isEmpty());
 
@@ -362,9 +361,10 @@ class WideRequestsTest {
   }
 
   private static void commitTransaction() {
-    IntSupplier find = () -> GroupCalls.findCoordinators(leader, (byte) 1, "id").get(0).nodeId();
+    IntSupplier find =
+        () -> GroupCalls.findCoordinators(cluster.node(1), (byte) 1, "id").get(0).nodeId();
     Await.awaitTrue(() -> find.getAsInt() > 0);
-    Node coordinator = find.getAsInt() == 1 ? leader : follower;
+    Node coordinator = cluster.node(find.getAsInt());
     var init =
         InitProducerIdRequest.builder()
             .transactionalId("id")
@@ -424,13 +424,13 @@ class WideRequestsTest {
   }
 
   private static TopicImage topic() {
-    return Objects.requireNonNull(leader.image().topics().topic(TOPIC));
+    return Objects.requireNonNull(cluster.node(1).image().topics().topic(TOPIC));
   }
 
   private static Connection connect() {
-    return TestNodes.await(
+    return await(
         Connection.connect(
-            network, "localhost", leader.port(), ConnectionConfig.withClientId("test")));
+            network, "localhost", cluster.node(1).port(), ConnectionConfig.withClientId("test")));
   }
 
   private static CompletableFuture<ResponseMessage> start(RequestMessage request) {

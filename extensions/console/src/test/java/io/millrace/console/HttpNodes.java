@@ -6,8 +6,7 @@ import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.NodeExtension;
-import io.millrace.server.NodeProgress;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,10 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,7 +36,7 @@ public final class HttpNodes implements AutoCloseable {
   private final IntFunction<Map<String, String>> settings;
   private final int size;
   private final List<Integer> ports;
-  private final Map<Integer, CompletableFuture<Node>> nodes = new TreeMap<>();
+  private final EmbeddedCluster nodes;
   private final Map<Integer, NodeContext> contexts = new ConcurrentHashMap<>();
 
   /**
@@ -51,6 +47,7 @@ public final class HttpNodes implements AutoCloseable {
     this.size = size;
     this.settings = settings;
     this.ports = freePorts(3 * size);
+    this.nodes = EmbeddedCluster.stopped(size, this::file, this::environment);
   }
 
   /** The settings for passwords, and for tokens and single sign-on with the client "console". */
@@ -94,13 +91,20 @@ public final class HttpNodes implements AutoCloseable {
   }
 
   public HttpNodes startAll() {
-    IntStream.rangeClosed(1, size).forEach(this::start);
-    nodes.keySet().forEach(this::node);
+    nodes.launch(nodes.ids());
     return this;
   }
 
-  /** Does not wait for the node. An empty setting removes its key. */
+  /** Starts a node, or restarts it, without waiting for it. */
   public void start(int id) {
+    if (nodes.isRunning(id)) {
+      nodes.stop(id);
+    }
+    nodes.begin(id);
+  }
+
+  /** An empty setting removes its key. */
+  private Properties file(int id) {
     Properties file = new Properties();
     file.setProperty("node.id", Integer.toString(id));
     file.setProperty("log.dirs", directory.resolve("node-" + id).toString());
@@ -120,21 +124,20 @@ public final class HttpNodes implements AutoCloseable {
     file.setProperty("offsets.topic.num.partitions", "3");
     file.putAll(settings.apply(id));
     file.values().removeIf(""::equals);
+    return file;
+  }
+
+  private NodeEnvironment environment(int id) {
     NodeExtension console =
         context -> {
           contexts.put(id, context);
           return new ConsoleExtension().create(context);
         };
-    nodes.put(
-        id,
-        Node.start(
-            NodeConfig.from(file),
-            NodeProgress.SILENT,
-            new NodeEnvironment(
-                    Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
-                    (what, cause) -> {},
-                    List.of(console, new LinkExtension()))
-                .withDisks(HttpNodes::halfEmpty)));
+    return new NodeEnvironment(
+            Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
+            (what, cause) -> {},
+            List.of(console, new LinkExtension()))
+        .withDisks(HttpNodes::halfEmpty);
   }
 
   /** Hides how full the machine's disk is, because a nearly full one makes a cluster degraded. */
@@ -158,7 +161,8 @@ public final class HttpNodes implements AutoCloseable {
   }
 
   public Node node(int id) {
-    return Objects.requireNonNull(nodes.get(id)).copy().orTimeout(2, TimeUnit.MINUTES).join();
+    nodes.launch(List.of(id));
+    return nodes.node(id);
   }
 
   public NodeContext context(int id) {
@@ -180,10 +184,6 @@ public final class HttpNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.values().forEach(node -> node.cancel(false));
-    nodes.values().stream()
-        .map(node -> node.thenCompose(Node::kill).exceptionally(neverStarted -> null))
-        .toList()
-        .forEach(CompletableFuture::join);
+    nodes.close();
   }
 }

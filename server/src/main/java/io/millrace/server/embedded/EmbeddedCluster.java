@@ -11,6 +11,7 @@ import io.millrace.server.config.NodeConfig;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -37,6 +38,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final IntFunction<NodeConfig> configs;
   private final IntFunction<NodeEnvironment> environments;
   private final Map<Integer, Node> running = new ConcurrentHashMap<>();
+
+  // Guarded by this.
+  private final Map<Integer, Start> starting = new HashMap<>();
   private boolean closed;
 
   private EmbeddedCluster(
@@ -51,6 +55,21 @@ public final class EmbeddedCluster implements AutoCloseable {
   public static EmbeddedCluster stopped(
       int size, IntFunction<Properties> settings, IntFunction<NodeEnvironment> environments) {
     return new EmbeddedCluster(size, id -> NodeConfig.from(settings.apply(id)), environments);
+  }
+
+  /** Like {@link #stopped}, for settings that the caller parses, such as those of a file. */
+  @Internal
+  public static EmbeddedCluster ofConfigs(
+      int size, IntFunction<NodeConfig> configs, IntFunction<NodeEnvironment> environments) {
+    return new EmbeddedCluster(size, configs, environments);
+  }
+
+  /** The settings of a cluster of one node, with its data directly in the directory. */
+  @Internal
+  public static Properties planNode(Path directory) {
+    Properties node = plan(directory, List.of(0), FreePorts.find(1)).get(0);
+    node.setProperty("log.dirs", directory.toString());
+    return node;
   }
 
   /** The settings of a new cluster, for callers that change them and start each node themselves. */
@@ -122,6 +141,30 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Starts the nodes of a {@link #plan}. A restart sees later changes to their settings. */
+  @Internal
+  public static EmbeddedCluster start(List<Properties> plan, NodeEnvironment environment) {
+    EmbeddedCluster cluster = stopped(plan.size(), id -> plan.get(id - 1), id -> environment);
+    cluster.launch(cluster.ids());
+    return cluster;
+  }
+
+  @Internal
+  public static EmbeddedCluster start(List<Properties> plan) {
+    return start(plan, NodeEnvironment.ofProcess());
+  }
+
+  /** Starts a node that is alone or joins a running cluster. The caller has to stop the node. */
+  @Internal
+  public static Node startNode(Properties settings, NodeEnvironment environment) {
+    return start(List.of(settings), environment).node(1);
+  }
+
+  @Internal
+  public static Node startNode(Properties settings) {
+    return startNode(settings, NodeEnvironment.ofProcess());
   }
 
   private static boolean isPortTaken(@Nullable Throwable failure) {
@@ -202,11 +245,26 @@ public final class EmbeddedCluster implements AutoCloseable {
     launch(wanted);
   }
 
-  /** Starts nodes that are not running, and waits until they are ready. */
+  /**
+   * Begins to start a node without waiting for it. The node counts as running only after {@link
+   * #launch} has waited for it.
+   */
   @Internal
-  public synchronized void launch(List<Integer> ids) {
-    List<Start> starts =
-        ids.stream().map(id -> new Start(configs.apply(id), environments.apply(id))).toList();
+  public synchronized CompletableFuture<Node> begin(int id) {
+    return isRunning(id) ? CompletableFuture.completedFuture(node(id)) : startOf(id).node.copy();
+  }
+
+  private Start startOf(int id) {
+    return starting.computeIfAbsent(
+        id, any -> new Start(configs.apply(id), environments.apply(id)));
+  }
+
+  /** Starts those of these nodes that are not running, and waits until they are ready. */
+  @Internal
+  public synchronized void launch(List<Integer> wanted) {
+    List<Integer> ids = wanted.stream().filter(id -> !isRunning(id)).toList();
+    List<Start> starts = ids.stream().map(this::startOf).toList();
+    ids.forEach(starting::remove);
     try {
       awaitReady(starts);
     } catch (NodeStartException e) {
@@ -260,6 +318,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    starting.values().forEach(Start::undo);
+    starting.clear();
     killTogether(runningIds());
   }
 

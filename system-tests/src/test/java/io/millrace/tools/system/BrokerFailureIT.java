@@ -12,7 +12,7 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
@@ -241,7 +241,7 @@ class BrokerFailureIT {
     properties.setProperty("listeners", "PLAINTEXT://localhost:0");
     properties.setProperty("controller.quorum.bootstrap.servers", voter.controllerAddress());
     properties.setProperty("log.dirs", directory.resolve(disk).toString());
-    brokers.put(id, get(Node.start(NodeConfig.from(properties))));
+    brokers.put(id, EmbeddedCluster.startNode(properties));
   }
 
   private void stop(int id) {

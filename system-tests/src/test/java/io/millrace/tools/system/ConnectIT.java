@@ -7,6 +7,8 @@ import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
@@ -75,7 +77,11 @@ class ConnectIT {
                 "transaction.state.log.num.partitions=1",
                 "num.partitions=1"));
     assertThat(CommandNode.execute(List.of("secure", config.toString())).code()).isZero();
-    node = Node.start(ConfigFile.load(config, Map.of())).get();
+    node =
+        EmbeddedCluster.ofConfigs(
+                1, id -> ConfigFile.load(config, Map.of()), id -> NodeEnvironment.ofProcess())
+            .begin(1)
+            .get();
     admin("users add connect --password-file", file("login", "login-of-the-worker"));
     admin("acls add --user connect --prefixed --operation All --topic shop");
     Files.readAllLines(MANUAL).stream()

@@ -6,7 +6,6 @@ import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
-import io.millrace.server.NodeProgress;
 import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
@@ -19,14 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -44,7 +40,8 @@ final class DisasterSite implements AutoCloseable {
 
   private final Path directory;
   private final List<Integer> ports = FreePorts.find(7);
-  private final Map<Integer, CompletableFuture<Node>> nodes = new HashMap<>();
+  private final EmbeddedCluster nodes =
+      EmbeddedCluster.ofConfigs(4, id -> ConfigFile.load(file(id), Map.of()), this::environment);
 
   DisasterSite(Path directory) throws IOException {
     this.directory = directory;
@@ -76,26 +73,26 @@ final class DisasterSite implements AutoCloseable {
     return "localhost:" + ports.get(id - 1);
   }
 
-  CompletableFuture<Node> begin(int id) {
-    var environment =
-        new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(id + ": " + what), List.of());
-    return nodes.computeIfAbsent(
-        id,
-        key -> Node.start(ConfigFile.load(file(id), Map.of()), NodeProgress.SILENT, environment));
+  private NodeEnvironment environment(int id) {
+    return new NodeEnvironment(Map.of(), (what, cause) -> fatal.add(id + ": " + what), List.of());
   }
 
-  void start(int... ids) {
-    IntStream.of(ids).forEach(this::begin);
-    IntStream.of(ids).forEach(this::node);
+  CompletableFuture<Node> begin(int id) {
+    return nodes.begin(id);
+  }
+
+  void start(Integer... ids) {
+    nodes.launch(List.of(ids));
   }
 
   Node node(int id) {
-    return begin(id).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    start(id);
+    return nodes.node(id);
   }
 
-  void kill(int... ids) {
-    IntStream.of(ids).mapToObj(id -> node(id).kill()).toList().forEach(CompletableFuture::join);
-    IntStream.of(ids).forEach(nodes::remove);
+  void kill(Integer... ids) {
+    start(ids);
+    nodes.killTogether(List.of(ids));
   }
 
   void lose(Path files) throws IOException {
@@ -177,11 +174,6 @@ final class DisasterSite implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.values().forEach(start -> start.cancel(false));
-    nodes.values().stream()
-        .filter(start -> !start.isCompletedExceptionally())
-        .map(start -> start.join().kill())
-        .toList()
-        .forEach(CompletableFuture::join);
+    nodes.close();
   }
 }

@@ -4,9 +4,8 @@ import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
@@ -270,7 +269,7 @@ class OperationsIT extends SharedCluster {
   void nodeOfAnotherCluster_isRejectedWithoutAffectingTheCluster() throws Exception {
     try (CommandNode other = new CommandNode(directory.resolve("other"), Map.of())) {
       Properties atHome = addedBroker(5, "stranger", other.controllerAddress());
-      get(get(Node.start(NodeConfig.from(atHome))).stop());
+      EmbeddedCluster.startNode(atHome).close();
     }
 
     assertRefused(
@@ -314,8 +313,7 @@ class OperationsIT extends SharedCluster {
     String before = run("metadata range /brokers");
     assertThat(before).contains("/brokers/");
 
-    assertThatThrownBy(() -> get(Node.start(NodeConfig.from(node))))
-        .cause()
+    assertThatThrownBy(() -> EmbeddedCluster.startNode(node))
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining(reason);
 

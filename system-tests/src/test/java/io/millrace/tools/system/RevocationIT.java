@@ -12,7 +12,8 @@ import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.protocol.tls.Transition;
-import io.millrace.server.Node;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
@@ -22,11 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +40,9 @@ class RevocationIT {
 
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(6);
-  private final Map<Integer, CompletableFuture<Node>> nodes = new HashMap<>();
+  private final EmbeddedCluster nodes =
+      EmbeddedCluster.ofConfigs(
+          3, id -> ConfigFile.load(file(id), Map.of()), id -> NodeEnvironment.ofProcess());
   private final NetworkLoops loops = new NetworkLoops("test", 1);
 
   @BeforeEach
@@ -57,14 +57,13 @@ class RevocationIT {
               "controller.quorum.voters=" + voter(1) + "," + voter(2) + "," + voter(3),
               "security.reload.interval.ms=200"));
       ok(CommandNode.execute(List.of("secure", file(id).toString())));
-      start(id);
     }
-    nodes.values().forEach(CompletableFuture::join);
+    nodes.launch(nodes.ids());
   }
 
   @AfterEach
   void stop() {
-    killAll();
+    nodes.close();
     loops.close();
   }
 
@@ -87,22 +86,26 @@ class RevocationIT {
     assertThat(ok(revoke(Integer.toString(revoked), other))).contains("Revoked 1 certificate");
 
     Await.until(
-        "the node is fenced", PATIENCE, () -> !node(other).image().cluster().isActive(revoked));
+        "the node is fenced",
+        PATIENCE,
+        () -> !nodes.node(other).image().cluster().isActive(revoked));
     ok(run("topics create later --replication-factor 2", other));
     assertThat(answers(oldKey, other)).isFalse();
     assertThat(ok(run("cluster features", other)))
         .containsPattern("millrace.revocation +1 +0 +" + revoked);
     assertThat(revoke(Integer.toString(other), other).err()).contains("no majority");
-    assertThat(node(revoked).image().topics().topic("later")).isNull();
+    assertThat(nodes.node(revoked).image().topics().topic("later")).isNull();
 
     ok(CommandNode.execute(List.of("secure", "renew", file(revoked).toString())));
     Await.until(
-        "the node is back", PATIENCE, () -> node(revoked).image().topics().topic("later") != null);
+        "the node is back",
+        PATIENCE,
+        () -> nodes.node(revoked).image().topics().topic("later") != null);
     assertThat(ok(revoke(revoked + " --old", other))).contains("Revoked 1 certificate");
 
     // Alone, a voter has no quorum to learn the revocation from.
-    killAll();
-    start(other);
+    nodes.killTogether(nodes.ids());
+    nodes.begin(other);
     NetworkVoterDirectory newKey = withKeyOf(revoked);
     Await.until(
         "the port is open",
@@ -112,8 +115,7 @@ class RevocationIT {
           return answers(newKey, other);
         });
     assertThat(answers(oldKey, other)).isFalse();
-    start(revoked);
-    nodes.values().forEach(CompletableFuture::join);
+    nodes.launch(List.of(other, revoked));
 
     // The third node is issued a new certificate, but starts with its old one.
     int third = other % 3 + 1;
@@ -121,8 +123,7 @@ class RevocationIT {
     byte[] old = Files.readAllBytes(store);
     ok(CommandNode.execute(List.of("secure", "renew", file(third).toString())));
     Files.write(store, old);
-    start(third);
-    node(third);
+    nodes.launch(List.of(third));
     assertThat(revoke(third + " --old", other).err()).contains("still uses a certificate");
   }
 
@@ -150,23 +151,6 @@ class RevocationIT {
 
   private Path file(int id) {
     return directory.resolve("node-" + id + ".properties");
-  }
-
-  private void start(int id) {
-    nodes.put(id, Node.start(ConfigFile.load(file(id), Map.of())));
-  }
-
-  private Node node(int id) {
-    return Objects.requireNonNull(nodes.get(id)).join();
-  }
-
-  private void killAll() {
-    nodes.values().stream()
-        .filter(node -> !node.cancel(false))
-        .map(node -> node.thenCompose(Node::kill))
-        .toList()
-        .forEach(CompletableFuture::join);
-    nodes.clear();
   }
 
   private Ended revoke(String arguments, int via) {

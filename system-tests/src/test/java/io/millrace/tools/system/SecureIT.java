@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.testing.Await;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
@@ -47,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SecureIT {
-  private static final Map<Path, CompletableFuture<Node>> NODES = new LinkedHashMap<>();
+  private static final Map<Path, EmbeddedCluster> NODES = new LinkedHashMap<>();
   private static Path first;
   private static Path second;
   private static String printed;
@@ -71,7 +73,8 @@ class SecureIT {
 
   @AfterAll
   static void stop() {
-    List.copyOf(NODES.keySet()).forEach(SecureIT::kill);
+    NODES.values().forEach(EmbeddedCluster::close);
+    NODES.clear();
   }
 
   @Test
@@ -125,7 +128,8 @@ class SecureIT {
     assertThat(NODES.values())
         .anyMatch(
             node ->
-                node.join()
+                node.begin(1)
+                        .join()
                         .metrics()
                         .getValues()
                         .getOrDefault("quota-used-total{quota=producer_byte_rate,user=admin}", 0L)
@@ -309,7 +313,7 @@ class SecureIT {
             .isFalse();
       }
     } finally {
-      files.forEach(SecureIT::kill);
+      files.stream().map(NODES::remove).filter(Objects::nonNull).forEach(EmbeddedCluster::close);
     }
   }
 
@@ -334,25 +338,20 @@ class SecureIT {
   }
 
   private static CompletableFuture<Node> start(Path file) {
-    CompletableFuture<Node> node = Node.start(ConfigFile.load(file, Map.of()));
+    var node =
+        EmbeddedCluster.ofConfigs(
+            1, id -> ConfigFile.load(file, Map.of()), id -> NodeEnvironment.ofProcess());
     NODES.put(file, node);
-    return node;
+    return node.begin(1);
   }
 
   private static void restart(Path file) throws Exception {
-    Objects.requireNonNull(NODES.get(file)).get().close();
+    Objects.requireNonNull(NODES.get(file)).begin(1).get().close();
     Node node = start(file).get();
     Await.until(
         "both brokers",
         Duration.ofMinutes(2),
         () -> node.image().takesReplicas(1) && node.image().takesReplicas(2));
-  }
-
-  private static void kill(Path file) {
-    CompletableFuture<Node> node = NODES.remove(file);
-    if (node != null && !node.cancel(false)) {
-      node.thenCompose(Node::kill).join();
-    }
   }
 
   private static Path security(Path file, String name) {
