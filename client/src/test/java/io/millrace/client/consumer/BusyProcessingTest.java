@@ -9,11 +9,11 @@ import io.millrace.client.Metric;
 import io.millrace.client.RecordHandler;
 import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.FakeGroup;
+import io.millrace.testing.Subscribers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,26 +66,7 @@ class BusyProcessingTest {
 
   private static void subscribe(
       Consumer<String, String> consumer, Executor executor, Runnable onNext) {
-    consumer
-        .publisher(executor)
-        .subscribe(
-            new Flow.Subscriber<>() {
-              @Override
-              public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(Long.MAX_VALUE);
-              }
-
-              @Override
-              public void onNext(ConsumerRecord<String, String> record) {
-                onNext.run();
-              }
-
-              @Override
-              public void onError(Throwable failure) {}
-
-              @Override
-              public void onComplete() {}
-            });
+    Subscribers.subscribe(consumer.publisher(executor), record -> onNext.run());
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.millrace.client.OffsetReset;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.TopicPartition;
+import io.millrace.testing.Subscribers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -101,32 +101,7 @@ class ThreadPoolsTest {
     if (!streams) {
       return consumer.process(executor, this::handle).ended();
     }
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    consumer
-        .publisher(executor)
-        .subscribe(
-            new Flow.Subscriber<>() {
-              @Override
-              public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(Long.MAX_VALUE);
-              }
-
-              @Override
-              public void onNext(ConsumerRecord<byte[], byte[]> record) {
-                handle(record);
-              }
-
-              @Override
-              public void onError(Throwable failure) {
-                ended.completeExceptionally(failure);
-              }
-
-              @Override
-              public void onComplete() {
-                ended.complete(null);
-              }
-            });
-    return ended;
+    return Subscribers.subscribe(consumer.publisher(executor), this::handle);
   }
 
   @ParameterizedTest

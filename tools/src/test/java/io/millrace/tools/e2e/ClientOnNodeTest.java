@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class ClientOnNodeTest {
 
   @AfterAll
   static void stopNode() {
-    get(node.stop());
+    await(node.stop());
   }
 
   private static String bootstrap() {
@@ -74,14 +74,14 @@ class ClientOnNodeTest {
   void admin_createsDescribesAndDeletes() {
     try (Admin admin = Admin.builder().bootstrapServers(bootstrap()).build()) {
       // when
-      get(admin.createTopic(NewTopic.of("admin-test", 4, 1)));
+      await(admin.createTopic(NewTopic.of("admin-test", 4, 1)));
 
       // then
-      assertThat(get(admin.describeTopic("admin-test")).partitions())
+      assertThat(await(admin.describeTopic("admin-test")).partitions())
           .hasSize(4)
           .allMatch(PartitionDescription::hasLeader);
-      assertThat(get(admin.describeCluster()).brokers()).hasSize(1);
-      get(admin.deleteTopic("admin-test"));
+      assertThat(await(admin.describeCluster()).brokers()).hasSize(1);
+      await(admin.deleteTopic("admin-test"));
     }
   }
 
@@ -163,8 +163,8 @@ class ClientOnNodeTest {
             .transactionalId("billing-1")
             .build()) {
       Transaction<String, String> transaction = producer.beginTransaction();
-      get(transaction.send(ProducerRecord.of("held", "first")));
-      get(transaction.send(ProducerRecord.of("held", "second")));
+      await(transaction.send(ProducerRecord.of("held", "first")));
+      await(transaction.send(ProducerRecord.of("held", "second")));
 
       assertThat(run("transactions", "list"))
           .containsPattern("billing-1 +Ongoing .* 2 records in 1 partition +billing-app at /127");
@@ -197,7 +197,7 @@ class ClientOnNodeTest {
     String topic = "records-" + compression;
     int count = 2_000;
     try (Admin admin = Admin.builder().bootstrapServers(bootstrap()).build()) {
-      get(admin.createTopic(NewTopic.of(topic, 2, 1)));
+      await(admin.createTopic(NewTopic.of(topic, 2, 1)));
     }
 
     // when
@@ -215,7 +215,7 @@ class ClientOnNodeTest {
 
     // then
     for (int i = 0; i < count; i++) {
-      assertThat(get(sent.get(i)).offset()).isEqualTo(i / 2);
+      assertThat(await(sent.get(i)).offset()).isEqualTo(i / 2);
     }
     List<ConsumerRecord<String, String>> read = new ArrayList<>();
     try (Consumer<String, String> consumer =
@@ -231,15 +231,11 @@ class ClientOnNodeTest {
       consumer.seek(first, 700);
       assertThat(consumer.poll(Duration.ofSeconds(10)).iterator().next().value())
           .isEqualTo("value-1400");
-      assertThat(get(consumer.endOffsets(List.of(first)))).containsEntry(first, count / 2L);
+      assertThat(await(consumer.endOffsets(List.of(first)))).containsEntry(first, count / 2L);
     }
     assertThat(read).hasSize(count);
     for (ConsumerRecord<String, String> record : read) {
       assertThat(record.value()).isEqualTo("value-" + (record.offset() * 2 + record.partition()));
     }
-  }
-
-  private static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(30, TimeUnit.SECONDS).join();
   }
 }

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerBuilder;
-import io.millrace.client.ConsumerRecord;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.OffsetReset;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RebalanceListener;
 import io.millrace.client.TopicPartition;
+import io.millrace.testing.Subscribers;
 import io.millrace.tools.CommandNode;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -170,33 +170,21 @@ class ConsumerCloseTest {
     var consumer = afterPolls(0);
     CompletableFuture<Void> inThird = new CompletableFuture<>();
     Thread closer = new Thread(consumer::close);
-    consumer
-        .publisher(CompletableFuture::runAsync)
-        .subscribe(
-            new Flow.Subscriber<>() {
-              @Override
-              public void onSubscribe(Flow.Subscription subscription) {
-                subscribed.complete(subscription);
-                subscription.request(4);
-              }
-
-              @Override
-              public void onNext(ConsumerRecord<byte[], byte[]> record) {
-                while (record.offset() == 2) {
-                  inThird.complete(null);
-                  if (closer.getState() == Thread.State.TIMED_WAITING) {
-                    throw new IllegalStateException("the subscriber has failed");
-                  }
-                  LockSupport.parkNanos(1_000_000);
-                }
-              }
-
-              @Override
-              public void onError(Throwable failure) {}
-
-              @Override
-              public void onComplete() {}
-            });
+    Subscribers.subscribe(
+        consumer.publisher(CompletableFuture::runAsync),
+        subscription -> {
+          subscribed.complete(subscription);
+          subscription.request(4);
+        },
+        record -> {
+          while (record.offset() == 2) {
+            inThird.complete(null);
+            if (closer.getState() == Thread.State.TIMED_WAITING) {
+              throw new IllegalStateException("the subscriber has failed");
+            }
+            LockSupport.parkNanos(1_000_000);
+          }
+        });
     get(inThird);
     if (cancels) {
       get(subscribed).cancel();

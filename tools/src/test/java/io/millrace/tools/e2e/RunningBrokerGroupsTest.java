@@ -1,5 +1,6 @@
 package io.millrace.tools.e2e;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +19,7 @@ import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
+import io.millrace.testing.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,12 +52,12 @@ class RunningBrokerGroupsTest extends AnyBroker {
 
   @BeforeEach
   void createTopic() {
-    get(admin.createTopic(NewTopic.of(topic, 3, 1)));
+    await(admin.createTopic(NewTopic.of(topic, 3, 1)));
   }
 
   @AfterEach
   void deleteTopic() {
-    get(admin.deleteTopic(topic));
+    await(admin.deleteTopic(topic));
     admin.close();
   }
 
@@ -87,9 +89,10 @@ class RunningBrokerGroupsTest extends AnyBroker {
           Map.of(
               new org.apache.kafka.common.TopicPartition(topic, 0),
               new org.apache.kafka.clients.consumer.OffsetAndMetadata(0, "note")));
-      GroupDescription described = get(admin.describeGroup(group));
+      GroupDescription described = await(admin.describeGroup(group));
       GroupListings listed =
-          get(admin.listGroups(Set.of(GroupState.STABLE), Set.of(GroupType.ofWireName(protocol))));
+          await(
+              admin.listGroups(Set.of(GroupState.STABLE), Set.of(GroupType.ofWireName(protocol))));
 
       // then
       assertThat(described.type()).isEqualTo(GroupType.ofWireName(protocol));
@@ -103,19 +106,19 @@ class RunningBrokerGroupsTest extends AnyBroker {
       assertThat(only.isClassic()).isEqualTo(protocol.equals("classic"));
       assertThat(listed.unanswered()).isEmpty();
       assertThat(listed.groups()).extracting(GroupListing::groupId).contains(group);
-      assertThat(get(admin.committedOffsets(group)))
+      assertThat(await(admin.committedOffsets(group)))
           .extractingByKey(first)
           .extracting(OffsetAndMetadata::offset, OffsetAndMetadata::metadata)
           .containsExactly(0L, "note");
-      assertThatThrownBy(() -> get(only(admin.deleteGroups(List.of(group)))))
+      assertThatThrownBy(() -> await(only(admin.deleteGroups(List.of(group)))))
           .hasMessageContaining("NON_EMPTY_GROUP");
       assertThatThrownBy(
               () ->
-                  get(
+                  await(
                       only(
                           admin.alterGroupOffsets(group, Map.of(first, new OffsetAndMetadata(1))))))
           .hasMessageContaining("unknown member id");
-      assertThatThrownBy(() -> get(only(admin.deleteGroupOffsets(group, List.of(first)))))
+      assertThatThrownBy(() -> await(only(admin.deleteGroupOffsets(group, List.of(first)))))
           .hasMessageContaining("group subscribed to topic");
     }
   }
@@ -131,20 +134,20 @@ class RunningBrokerGroupsTest extends AnyBroker {
                 new OffsetAndMetadata(5, 0, "by hand"),
                 new TopicPartition(topic, 1),
                 new OffsetAndMetadata(6)));
-    altered.values().forEach(RunningBrokerGroupsTest::get);
+    altered.values().forEach(Await::await);
 
     // then
-    assertThat(get(admin.describeGroup(group)).state()).isEqualTo(GroupState.EMPTY);
-    assertThat(get(admin.committedOffsets(group)))
+    assertThat(await(admin.describeGroup(group)).state()).isEqualTo(GroupState.EMPTY);
+    assertThat(await(admin.committedOffsets(group)))
         .containsEntry(first, new OffsetAndMetadata(5, 0, "by hand"))
         .hasSize(2);
-    get(only(admin.deleteGroupOffsets(group, List.of(first))));
-    assertThat(get(admin.committedOffsets(group))).hasSize(1);
-    get(only(admin.deleteGroups(List.of(group))));
-    assertThat(get(admin.committedOffsets(group))).isEmpty();
-    assertThatThrownBy(() -> get(admin.describeGroup(group)))
+    await(only(admin.deleteGroupOffsets(group, List.of(first))));
+    assertThat(await(admin.committedOffsets(group))).hasSize(1);
+    await(only(admin.deleteGroups(List.of(group))));
+    assertThat(await(admin.committedOffsets(group))).isEmpty();
+    assertThatThrownBy(() -> await(admin.describeGroup(group)))
         .hasMessageContaining("GROUP_ID_NOT_FOUND");
-    assertThatThrownBy(() -> get(only(admin.deleteGroups(List.of(group)))))
+    assertThatThrownBy(() -> await(only(admin.deleteGroups(List.of(group)))))
         .hasMessageContaining("GROUP_ID_NOT_FOUND");
   }
 
@@ -153,16 +156,16 @@ class RunningBrokerGroupsTest extends AnyBroker {
     try (KafkaConsumer<byte[], byte[]> member = member("classic")) {
       // when
       String memberId = member.groupMetadata().memberId();
-      get(
+      await(
           only(
               admin.removeMembers(
                   group, List.of(MemberToRemove.member(memberId)), "test of removal")));
 
       // then
-      assertThat(get(admin.describeGroup(group)).members()).isEmpty();
+      assertThat(await(admin.describeGroup(group)).members()).isEmpty();
       assertThatThrownBy(
               () ->
-                  get(
+                  await(
                       only(
                           admin.removeMembers(
                               group, List.of(MemberToRemove.instance("nobody")), ""))))
@@ -204,7 +207,7 @@ class RunningBrokerGroupsTest extends AnyBroker {
     assertThat(times)
         .allSatisfy(
             (partition, time) ->
-                assertThat(get(time))
+                assertThat(await(time))
                     .isEqualTo(
                         switch (partition.partition()) {
                           case 0 -> base + 1000L * 14;
@@ -214,15 +217,11 @@ class RunningBrokerGroupsTest extends AnyBroker {
     assertThat(others)
         .allSatisfy(
             (partition, time) ->
-                assertThat(get(time)).isEqualTo(partition.equals(first) ? -1 : base + 39_000));
+                assertThat(await(time)).isEqualTo(partition.equals(first) ? -1 : base + 39_000));
   }
 
   private static <K, T> CompletableFuture<T> only(Map<K, CompletableFuture<T>> results) {
     assertThat(results).hasSize(1);
     return Objects.requireNonNull(results.values().iterator().next());
-  }
-
-  private static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(30, TimeUnit.SECONDS).join();
   }
 }

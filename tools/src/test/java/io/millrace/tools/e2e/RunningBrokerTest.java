@@ -23,6 +23,7 @@ import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.testing.Await;
+import io.millrace.testing.Subscribers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,36 +197,19 @@ class RunningBrokerTest extends AnyBroker {
     send(300);
     LinkedBlockingQueue<Long> offsets = new LinkedBlockingQueue<>();
     CompletableFuture<Flow.Subscription> handle = new CompletableFuture<>();
-    CompletableFuture<Void> complete = new CompletableFuture<>();
+    CompletableFuture<Void> complete;
     try (Consumer<String, String> consumer = consumer()) {
       consumer.assign(List.of(new TopicPartition(topic, 2)));
 
       // when
-      consumer
-          .publisher(Runnable::run)
-          .subscribe(
-              new Flow.Subscriber<>() {
-                @Override
-                public void onSubscribe(Flow.Subscription subscription) {
-                  handle.complete(subscription);
-                  subscription.request(10);
-                }
-
-                @Override
-                public void onNext(ConsumerRecord<String, String> record) {
-                  offsets.add(record.offset());
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                  complete.completeExceptionally(failure);
-                }
-
-                @Override
-                public void onComplete() {
-                  complete.complete(null);
-                }
-              });
+      complete =
+          Subscribers.subscribe(
+              consumer.publisher(Runnable::run),
+              subscription -> {
+                handle.complete(subscription);
+                subscription.request(10);
+              },
+              record -> offsets.add(record.offset()));
 
       // then
       for (long i = 0; i < 10; i++) {

@@ -1,12 +1,12 @@
 package io.millrace.tools.e2e;
 
+import static io.millrace.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.Admin;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerBuilder;
-import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Deserializers;
 import io.millrace.client.MillraceException;
 import io.millrace.client.NewTopic;
@@ -19,6 +19,7 @@ import io.millrace.client.RebalanceListener;
 import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.testing.Subscribers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,11 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,13 +54,13 @@ class RunningGroupTest extends AnyBroker {
 
   @BeforeEach
   void createTopic() {
-    get(admin.createTopic(NewTopic.of(topic, 6, 1)));
+    await(admin.createTopic(NewTopic.of(topic, 6, 1)));
   }
 
   @AfterEach
   void end() {
     opened.forEach(consumer -> consumer.close(Duration.ofSeconds(5)));
-    get(admin.deleteTopic(topic));
+    await(admin.deleteTopic(topic));
     admin.close();
   }
 
@@ -88,10 +87,6 @@ class RunningGroupTest extends AnyBroker {
         producer.send(ProducerRecord.<String, String>of(topic, "v" + i).withPartition(i % 6));
       }
     }
-  }
-
-  private static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
   private static Set<String> read(Consumer<String, String> consumer, int count) {
@@ -196,13 +191,13 @@ class RunningGroupTest extends AnyBroker {
     // when
     consumer.commitSync(Map.of(partition, new OffsetAndMetadata(4, 0, "a note")));
     Map<TopicPartition, OffsetAndMetadata> committed =
-        get(consumer.committed(List.of(partition, new TopicPartition(topic, 4))));
+        await(consumer.committed(List.of(partition, new TopicPartition(topic, 4))));
 
     // then
     assertThat(committed)
         .containsExactly(Map.entry(partition, new OffsetAndMetadata(4, 0, "a note")));
     consumer.commitSync();
-    assertThat(get(consumer.committed(List.of(partition))))
+    assertThat(await(consumer.committed(List.of(partition))))
         .hasEntrySatisfying(partition, last -> assertThat(last.offset()).isEqualTo(10));
   }
 
@@ -317,13 +312,13 @@ class RunningGroupTest extends AnyBroker {
     for (int i = 0; i < 3_000; i++) {
       assertThat(handled.poll(20, TimeUnit.SECONDS)).isNotNull();
     }
-    get(processing.stop());
+    await(processing.stop());
 
     // then
     assertThat(disorder).isFalse();
     consumer.commitSync();
     Map<TopicPartition, OffsetAndMetadata> committed =
-        get(
+        await(
             consumer.committed(
                 List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 5))));
     assertThat(committed.values()).extracting(OffsetAndMetadata::offset).containsOnly(500L);
@@ -341,26 +336,7 @@ class RunningGroupTest extends AnyBroker {
     consumer.subscribe(List.of(topic));
 
     // when
-    consumer
-        .publisher(thread)
-        .subscribe(
-            new Flow.Subscriber<>() {
-              @Override
-              public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(Long.MAX_VALUE);
-              }
-
-              @Override
-              public void onNext(ConsumerRecord<String, String> record) {
-                values.add(record.value());
-              }
-
-              @Override
-              public void onError(Throwable broken) {}
-
-              @Override
-              public void onComplete() {}
-            });
+    Subscribers.subscribe(consumer.publisher(thread), record -> values.add(record.value()));
     Set<String> got = new HashSet<>();
     for (int i = 0; i < 60; i++) {
       String value = values.poll(20, TimeUnit.SECONDS);
@@ -376,7 +352,7 @@ class RunningGroupTest extends AnyBroker {
       all.add(new TopicPartition(topic, i));
     }
     while (committed.values().stream().mapToLong(OffsetAndMetadata::offset).sum() < 60) {
-      committed.putAll(get(consumer.committed(all)));
+      committed.putAll(await(consumer.committed(all)));
     }
     consumer.close();
     thread.shutdown();
