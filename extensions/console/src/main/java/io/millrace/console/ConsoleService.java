@@ -76,7 +76,8 @@ final class ConsoleService implements NodeService {
   @Override
   public void start() {
     if (context.config().oidc() != null) {
-      // The health check of the provider must not wait for a first request.
+      // Create this now, so that the identity provider's health is checked before any request
+      // comes.
       authentication = new Authentication(context, cluster, listener);
     }
     Endpoint address = Objects.requireNonNull(config.address());

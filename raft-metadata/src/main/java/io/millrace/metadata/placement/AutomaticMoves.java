@@ -118,7 +118,7 @@ public final class AutomaticMoves {
       this(room, copying, failed, Map.of());
     }
 
-    /** Each broker has a file system of its own. */
+    /** For brokers that share no file system. */
     public Disks(
         Map<Integer, Long> room,
         Set<Integer> copying,

@@ -102,7 +102,7 @@ public final class BalancePlanner {
 
   /** The brokers that share their free space. */
   static final class Pool {
-    /** The bytes that the plan copies to them. */
+    /** The bytes that the plan copies to the brokers of this pool. */
     long received;
   }
 

@@ -10,7 +10,7 @@ import java.util.Set;
  */
 @Internal
 public enum Condition {
-  // The cluster
+  // Conditions of the whole cluster
   OFF(
       "only drains and repairs move replicas, because auto.rebalance.enable is false",
       Goal.DISKS,
@@ -29,13 +29,13 @@ public enum Condition {
       Goal.TRAFFIC),
   OUTAGE("no replica is rebuilt while half of the brokers are down"),
 
-  // One broker, which stops a goal
+  // Conditions of one broker that stop a goal in the whole cluster
   MEASURING(
       "moves for traffic wait until broker %d has measured its own for auto.rebalance.window.ms",
       Goal.TRAFFIC),
   NO_RACK("no spread over racks is repaired while broker %d has no broker.rack", Goal.RACKS),
 
-  // One broker, which only stays out of the moves
+  // Conditions that only keep one broker out of the moves
   DOWN("broker %d takes no part in balancing while it is down"),
   NO_DISK("broker %d takes no part in balancing, because it has no working disk"),
   SILENT("broker %d and the partitions that it leads stay as they are until it reports its load"),
@@ -43,7 +43,7 @@ public enum Condition {
   SLOW("broker %d gets no replicas and no leaderships while it is slow"),
   BUSY("broker %d gets no further replicas until one of its copies has ended"),
 
-  // Single moves
+  // Conditions that delay single moves
   REPLICAS_LAG("replicas leave broker %d when the other replicas of their partitions are in sync"),
   TARGET_DOWN("moves wait for broker %d, which is down"),
   TARGET_OFFLINE("moves wait for broker %d, whose disk has failed"),
@@ -60,7 +60,7 @@ public enum Condition {
     this.stops = Set.of(stops);
   }
 
-  /** The goals for which nothing moves anywhere. */
+  /** The goals that this condition suspends in the whole cluster. */
   Set<Goal> stops() {
     return stops;
   }

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The percentages of {@link Room} that govern moves. They are apart, so that neither the source nor
- * the receiver of a move ends close to the start of the next move.
+ * The levels of disk use, in percent of a {@link Room}, at which moves start and stop. The gaps
+ * between the levels keep a move from leaving its source or its receiver so full that another move
+ * starts soon.
  *
  * @param start replicas leave a broker that is fuller than this
  */
@@ -46,8 +47,8 @@ public record DiskLimits(int start) {
 
   /**
    * The brokers that new partitions should avoid, in groups that are about equally full, the
-   * fullest group first. Among brokers that all take replicas and are about equally full, there are
-   * none, because a few brokers would get all new partitions.
+   * fullest group first. The result is empty if all brokers have room and are about equally full,
+   * because avoiding some would put all new partitions on the few others.
    */
   public List<List<Integer>> fullBrokers(Map<Integer, Room> disks) {
     int least = disks.values().stream().mapToInt(DiskLimits::rank).min().orElse(0);
@@ -69,7 +70,10 @@ public record DiskLimits(int start) {
     return groups;
   }
 
-  /** The percentage, but far more for a disk that other files have filled or nearly filled. */
+  /**
+   * The disk use in percent. A disk without room for copies counts as 100, and a disk that refuses
+   * writes as even more, also if other files have filled it.
+   */
   private static int rank(Room room) {
     if (room.refusesWrites()) {
       return 100 + 4 * GAP;

@@ -181,8 +181,9 @@ final class DiskStep {
   }
 
   /**
-   * How full a broker's pool is with another replica. No broker is fuller than its pool. A disk of
-   * unknown size has room, but is the last choice.
+   * How full the broker's pool would be after receiving this replica, which is also an upper bound
+   * for the broker itself. A disk of unknown size counts as just at the limit, so it is chosen
+   * last.
    */
   private double shareWith(Planned one, Load to, int fillPercent) {
     Room disk = disk(to);
@@ -200,7 +201,7 @@ final class DiskStep {
     long lagging = 0;
     for (int i = from.replicas.nextSetBit(0); i >= 0; i = from.replicas.nextSetBit(i + 1)) {
       Planned one = planner.partition(i);
-      // Without its pin, a partition that takes no writes would go wherever it fits.
+      // If this partition were not pinned, a rescue would move it to any broker where it fits.
       boolean isHeld =
           one.isPinned() && disk(from).refusesWrites() && one.inSync().contains(from.id());
       if (receiver(one, from, isHeld ? 100 : limits.fill()) != null) {

@@ -108,7 +108,8 @@ public final class LeaderElector {
   @Internal
   public static PartitionImage electComplete(PartitionImage state, int chosen) {
     Reassignment move = state.reassignment();
-    // The target of a move must catch up with a better log before the move can end.
+    // If a move is to remove the new leader, the other replicas leave the ISR, so that the move
+    // cannot end before they have copied the leader's log.
     boolean mustCatchUp = move != null && !move.target().contains(chosen);
     return state.next(
         chosen, state.isr().contains(chosen) && !mustCatchUp ? state.isr() : List.of(chosen));

@@ -47,10 +47,14 @@ public final class LoadSurvey {
   /** This is higher, so that a plan that narrowly failed on one day does not pass on the next. */
   private static final double MIN_GAIN_FOR_KNOWN_TRAFFIC = 0.12;
 
-  /** A broker has erased a replica within this time after its move, and has reported the room. */
+  /**
+   * How long a broker may take to erase a replica that has moved away and to report the free space.
+   */
   private static final long ERASE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** A search for a rescue that finds nothing is the most expensive one. */
+  /**
+   * The pause after a search for a rescue has found nothing, because such a search costs the most.
+   */
   private static final long SEARCH_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** What a survey may move partitions for. */
@@ -69,7 +73,7 @@ public final class LoadSurvey {
    * The cluster at one moment. Immutable.
    *
    * @param hosts the result of {@link AutomaticMoves#hosts}
-   * @param conditions those of the whole cluster
+   * @param conditions the conditions that concern the whole cluster
    */
   public record Input(
       MetadataImage image,
@@ -83,7 +87,7 @@ public final class LoadSurvey {
 
   /**
    * @param moves the largest partitions first
-   * @param rescues whether partitions take no writes without these moves
+   * @param rescues whether these moves are needed to make partitions writable again
    * @param givenUp for {@link AutomaticMoves#giveUp}
    */
   public record Outcome(
@@ -122,7 +126,7 @@ public final class LoadSurvey {
             given.nowNanos());
     StuckMoves.Found found = stuck.find(input);
     Set<Goal> missed = EnumSet.allOf(Goal.class);
-    // This check is much cheaper than a plan.
+    // Drop the goals that are already met. Checking a goal is much cheaper than planning for it.
     missed.removeIf(goal -> given.hosts().size() < 2 || !isMissed(goal, input));
     List<Suspension> reported = suspensions.report(missed);
     reported.addAll(found.waits());
@@ -153,7 +157,10 @@ public final class LoadSurvey {
     }
   }
 
-  /** A move can begin and end between two surveys. */
+  /**
+   * Notes the sources of a move when it is planned, because the move may be over before the next
+   * survey.
+   */
   private void noteLeaving(Move move, long nowNanos) {
     move.from().stream()
         .filter(id -> !move.to().contains(id))
@@ -256,7 +263,10 @@ public final class LoadSurvey {
     return traffic;
   }
 
-  /** The preferred leader if it takes part, and otherwise the replica that leads in its place. */
+  /**
+   * The preferred leader if that broker takes part in balancing, and otherwise the replica that
+   * leads in its place.
+   */
   private static ToIntFunction<PartitionImage> leaders(List<Integer> open) {
     Set<Integer> takePart = Set.copyOf(open);
     return state ->

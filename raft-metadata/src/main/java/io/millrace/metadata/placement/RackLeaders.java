@@ -21,7 +21,10 @@ final class RackLeaders {
     return counts.getOrDefault(new Key(topic, rack), 0);
   }
 
-  /** Whether as many racks have a leader of the topic after one leader has moved. */
+  /**
+   * Whether moving one leader between these racks leaves the topic with leaders in at least as many
+   * racks.
+   */
   boolean staysSpread(String topic, String from, String to) {
     return from.equals(to) || count(topic, from) > 1 || count(topic, to) == 0;
   }

@@ -11,15 +11,18 @@ import java.util.stream.Collectors;
 /**
  * Decides which leaders {@link TrafficStep} may move to another rack.
  *
- * <p>Rack-aware producers spread their records evenly over the leaders in their rack. That traffic
- * stays behind when a leader leaves, so balancing would take one leader after the other, or
- * exchange leaders forever. Brokers cannot tell such producers from others. So a leader changes its
- * rack only if its traffic is clearly its own, or if the topic's leaders become more even over the
- * racks.
+ * <p>Rack-aware producers spread their records evenly over the leaders in their rack. When a leader
+ * leaves the rack, its traffic shifts to the leaders that remain there. Balancing would therefore
+ * move those away too, or exchange leaders forever. Brokers cannot tell such producers from others.
+ * So a leader changes its rack only if its partition is clearly busier than the topic's others in
+ * that rack, or if the topic's leaders become more even over the racks.
  */
 final class RackTraffic {
 
-  /** A partition's traffic is its own above this multiple of its topic's quiet ones in the rack. */
+  /**
+   * A partition is clearly busier if it has more than this multiple of the traffic of its topic's
+   * quiet partitions in the same rack.
+   */
   private static final double STANDS_OUT = 1.5;
 
   private final RackLeaders leaders = new RackLeaders();
@@ -42,7 +45,7 @@ final class RackTraffic {
 
   private void add(String topic, String rack, List<Planned> quietestFirst) {
     leaders.add(topic, rack, quietestFirst.size());
-    // The lower quartile, because the quietest of many partitions may be so by chance.
+    // Compare with the lower quartile, because the quietest partition may be an outlier.
     long common = quietestFirst.get((quietestFirst.size() - 1) / 4).traffic();
     quietestFirst.stream()
         .filter(one -> one.traffic() > common * STANDS_OUT)
@@ -51,7 +54,7 @@ final class RackTraffic {
 
   boolean allows(Planned one, String from, String to) {
     String topic = topic(one);
-    // With one partition, producers have no choice.
+    // The traffic of a topic with one partition always follows its leader.
     if (from.equals(to) || partitionCounts.getOrDefault(topic, 0L) == 1) {
       return true;
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * min.insync.replicas} of their brokers have room. It ignores the percentages of {@link
  * DiskLimits}, but never worsens the spread over racks.
  *
- * <p>No move makes its receiver refuse writes, so the partitions that take writes only become more.
+ * <p>No move makes its receiver refuse writes, so every partition that is writable stays writable.
  */
 final class RescueStep {
 
@@ -66,7 +66,9 @@ final class RescueStep {
   /** By pool, the bytes that moves in progress or recent ones are about to free. */
   private final Map<Integer, Long> freeing = new HashMap<>();
 
-  /** By pool, what the planned steps bring and take away. */
+  /**
+   * By pool, the bytes that the planned steps add ({@code received}) and remove ({@code freed}).
+   */
   private final Map<Integer, Long> received = new HashMap<>();
 
   private final Map<Integer, Long> freed = new HashMap<>();
@@ -109,7 +111,8 @@ final class RescueStep {
   }
 
   /**
-   * Frees whole brokers if it can, because that takes the fewest moves, and else each partition.
+   * Plans moves off the full brokers. First tries to give each full broker room again, which takes
+   * the fewest moves. Then moves the replicas of the partitions that are still blocked.
    */
   Rescue direct() {
     for (Load from : planner.loads()) {
@@ -147,7 +150,7 @@ final class RescueStep {
       undoTo(mark);
       return;
     }
-    // The last of these moves may be much larger than needed.
+    // The last move may free much more than needed, so look for a smaller replica that suffices.
     Step last = made.getFirst();
     undoTo(made.size() - 1);
     for (int i = from.replicas.nextSetBit(0);
@@ -258,7 +261,8 @@ final class RescueStep {
   }
 
   /**
-   * A new replica helps a partition that takes no writes, even if its move has to wait for others.
+   * Whether the move could end, which needs the other replicas in sync. A blocked partition is
+   * exempt, because the new replica makes it writable even before the move ends.
    */
   private boolean canEnd(Step step) {
     PartitionImage state = stateOf(planner.partition(step.index()));
@@ -283,7 +287,9 @@ final class RescueStep {
     return rooms.forRescues(broker) - received.getOrDefault(rooms.pool(broker), 0L);
   }
 
-  /** What producers can write once all moves have ended. */
+  /**
+   * The bytes that producers can write to the broker once all running and planned moves have ended.
+   */
   private long free(int broker) {
     int pool = rooms.pool(broker);
     return rooms.of(broker).freeBytes()

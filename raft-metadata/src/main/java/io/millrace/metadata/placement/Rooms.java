@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class Rooms {
   public static final Rooms UNKNOWN = new Rooms(Map.of(), Map.of());
 
-  /** A copy pauses when its next fetch does not fit, so it never gets the last bytes. */
+  /** A copy pauses when its next fetch does not fit, so up to this much of the room is unusable. */
   private static final long MAX_PAUSE_BYTES = 2L << 20;
 
   private final Map<Integer, Room> reported;
@@ -23,7 +23,7 @@ public final class Rooms {
   private final Map<Integer, Long> logBytesByPool = new HashMap<>();
 
   /**
-   * @param reported by broker; the others have no limit
+   * @param reported by broker; a broker without a report counts as having unlimited room
    * @param incoming by broker, the size of the replicas that are being copied there
    */
   public Rooms(Map<Integer, Room> reported, Map<Integer, Long> incoming) {
@@ -51,7 +51,7 @@ public final class Rooms {
     return reported.containsKey(broker);
   }
 
-  /** Equal for brokers that share their free space. */
+  /** The id of the broker's pool. Brokers that share their free space have the same id. */
   public int pool(int broker) {
     return pools.getOrDefault(broker, broker);
   }
@@ -60,14 +60,16 @@ public final class Rooms {
     return incomingByPool.getOrDefault(pool(broker), 0L);
   }
 
-  /** The logs of the other brokers in this broker's pool. */
+  /** The size of the logs of the other brokers in this broker's pool. */
   long logBytesBeside(int broker) {
     return hasReported(broker)
         ? logBytesByPool.getOrDefault(pool(broker), 0L) - of(broker).logBytes()
         : 0;
   }
 
-  /** How many more bytes a broker may receive; negative if it gets not even an empty replica. */
+  /**
+   * How many more bytes a broker may receive; negative if it may not even receive an empty replica.
+   */
   public long forMoves(int broker) {
     return Math.min(DiskLimits.forRepairs(of(broker)) - incoming(broker), forRescues(broker));
   }
@@ -79,7 +81,10 @@ public final class Rooms {
     return bytes;
   }
 
-  /** As {@link #forMoves(int)}, for moves without which a partition takes no writes. */
+  /**
+   * Like {@link #forMoves(int)}, but without the limit in percent, for moves that make a partition
+   * writable again.
+   */
   public long forRescues(int broker) {
     return of(broker).copyBytes() - pauseBytes(broker) - incoming(broker);
   }

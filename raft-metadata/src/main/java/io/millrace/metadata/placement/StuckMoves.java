@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StuckMoves {
 
-  /** Two reports must agree that a broker lacks room, or that a move cannot wait. */
+  /**
+   * The wait before a move is given up if its target is full or the move is urgent. Long enough for
+   * a second load report to confirm the first.
+   */
   private static final long SHORT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /**
@@ -85,7 +88,7 @@ final class StuckMoves {
         Comparator.comparing(PartitionName::topic).thenComparingInt(PartitionName::index);
   }
 
-  /** The largest first. */
+  /** By broker, the target replicas that are not in sync yet, the largest first. */
   private static Map<Integer, List<Awaited>> awaitedByBroker(Input input) {
     Map<Integer, List<Awaited>> awaited = new TreeMap<>();
     for (TopicImage topic : input.image().topics().unsettled().values()) {
@@ -150,7 +153,11 @@ final class StuckMoves {
     return lacksRoom ? Condition.TARGET_FULL : null;
   }
 
-  /** A target that restarts continues its copy, so a move waits unless its source is too full. */
+  /**
+   * How long to wait before giving up a move. The wait is normally long, because a target that
+   * restarts continues its copy. It is short if the target is full or the source urgently needs
+   * room.
+   */
   private static long patience(Input input, Awaited one, Condition condition) {
     if (input.conditions().contains(Condition.OUTAGE)) {
       return Long.MAX_VALUE;
@@ -164,8 +171,9 @@ final class StuckMoves {
   }
 
   /**
-   * An operator's move gets a reason when the controller replaces a drained or lost target. But
-   * only an operator takes a pinned partition off a broker that could keep its replica.
+   * Whether an operator started the move. Such a move normally has no reason, but gets one when the
+   * controller replaces a drained or lost target. It can then still be recognized if it takes a
+   * pinned partition off a working broker, which the controller never does.
    */
   private static boolean isOperatorsMove(Input input, Awaited one) {
     Reassignment move = one.move();

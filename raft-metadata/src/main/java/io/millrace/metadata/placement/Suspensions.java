@@ -86,12 +86,14 @@ final class Suspensions {
     return ofBrokers.get(broker) == Condition.BUSY;
   }
 
-  /** Whether a broker that gets nothing now will soon take replicas without an operator. */
+  /**
+   * Whether some broker is only busy or has yet to report, and so will soon take replicas again.
+   */
   boolean endSoon() {
     return ofBrokers.containsValue(Condition.BUSY) || ofBrokers.containsValue(Condition.SILENT);
   }
 
-  /** The brokers, of which those that take no part get nothing. */
+  /** All brokers. Those that take no part in balancing are marked {@link Host.Use#LEAVE}. */
   List<Host> hosts() {
     return hosts.stream()
         .map(host -> takesPart(host.id()) ? host : new Host(host.id(), host.rack(), Host.Use.LEAVE))
@@ -99,8 +101,8 @@ final class Suspensions {
   }
 
   /**
-   * The conditions that matter. A cluster in balance has no moves to suspend, and restarts would
-   * otherwise fill the reports.
+   * The conditions to show to the operator. Most are left out unless they hinder a missed goal, so
+   * that restarts in a balanced cluster do not fill the reports.
    *
    * @param missed the goals that the cluster does not meet
    */

@@ -38,7 +38,10 @@ final class TrafficStep {
 
   private static final double ATTEMPT_GAIN = 0.01;
 
-  /** A partition with more than a broker's share moves only if that is this much better. */
+  /**
+   * A partition that alone overloads a broker moves only if the receiver ends with at least this
+   * share less traffic than the source had.
+   */
   private static final double GAIN_FOR_HOTTEST = 0.15;
 
   /** Partitions with less than this share of the average partition's traffic stay. */
@@ -256,7 +259,10 @@ final class TrafficStep {
     }
   }
 
-  /** Such a partition makes any broker too busy, so the partitions beside it should move first. */
+  /**
+   * Whether this is its broker's busiest partition and would overload any broker by itself. The
+   * broker's other partitions should then move first.
+   */
   private boolean isHottest(Leadership one) {
     return one.partition.equals(one.original.hottest) && one.partition.traffic() > average * START;
   }
@@ -321,7 +327,10 @@ final class TrafficStep {
     return new Stall(Cause.NO_OTHER_LEADER, broker.id, busy + ", and " + why);
   }
 
-  /** Whether only the racks keep one of the broker's partitions from a broker that has room. */
+  /**
+   * Whether one of the broker's partitions could move to a less busy broker, but {@link
+   * RackTraffic} forbids it.
+   */
   private boolean isHeldByRack(Broker broker) {
     for (Leadership one : broker.candidates) {
       for (Broker to : one.options) {

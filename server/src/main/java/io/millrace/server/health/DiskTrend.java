@@ -33,7 +33,10 @@ record DiskTrend(DiskUse baseline, DiskUse recent, DiskUse now) {
   /** A topic is named only for more than this part of the space. */
   private static final int NOTABLE_PART = 1_000;
 
-  /** Slow growth is not blamed for the space that another program or topic has taken. */
+  /**
+   * A topic is named only if its growth is at least one part in this many of the space that the
+   * disk has lost. So a slowly growing topic is not blamed for what others have taken.
+   */
   private static final int NOTABLE_PART_OF_LOSS = 100;
 
   static DiskTrend unknown(DiskUse now) {

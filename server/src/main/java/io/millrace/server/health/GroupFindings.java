@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the ways around the ACLs for groups that one broker knows of. {@link AclFindings} reports
- * those ACLs in a cluster that does not use groups at all.
+ * Reports settings with which this broker or another node would ignore the ACLs for groups of
+ * users. {@link AclFindings} covers a cluster that has such ACLs but does not use groups at all.
  */
 @Internal
 public record GroupFindings(int nodeId, SaslConfig sasl, Supplier<MetadataImage> image)

@@ -24,8 +24,9 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the signs of a mistyped claim for groups, which would lift their denials on this broker.
- * Each broker compares itself with the first one, so the number of requests stays linear.
+ * Reports signs that the name of the groups claim is mistyped, in which case this broker would not
+ * apply the ACLs that deny access to groups. Each broker compares its setting only with that of the
+ * active broker with the lowest id, so the number of requests stays linear.
  */
 @Internal
 public final class GroupsClaimFindings implements NodeFindings.Source {
@@ -63,7 +64,8 @@ public final class GroupsClaimFindings implements NodeFindings.Source {
     if (logins.allTokensLackedGroupsClaim()) {
       out.accept(missingClaim(acls));
     }
-    // Until then, the first broker may run an earlier release, and GroupFindings warns.
+    // While the feature is off, the other broker may run an earlier release, and GroupFindings
+    // warns instead.
     if (GroupsFeature.isOn(image)) {
       StreamSupport.stream(image.cluster().brokers().values().spliterator(), false)
           .filter(BrokerImage::isActive)
@@ -73,7 +75,10 @@ public final class GroupsClaimFindings implements NodeFindings.Source {
     }
   }
 
-  /** Only a lost denial is a warning, because users notice a lost permission themselves. */
+  /**
+   * A warning only if an ACL denies a group access. Users notice a missing permission themselves,
+   * but nobody notices a denial that is not applied.
+   */
   private Finding missingClaim(List<Acl> acls) {
     Subject node = Subject.ofNode(brokers.nodeId());
     String cause =

@@ -63,7 +63,10 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
         .forEach((path, second) -> out.accept(saturated(nodeId, path, second)));
   }
 
-  /** Whether producers depend on a replica in this directory, or have no other broker. */
+  /**
+   * Whether a shortage in this directory stops producers: it has a replica that may lead a user's
+   * partition, or the cluster has no other broker.
+   */
   private boolean isNeeded(DirectoryStatus directory) {
     MetadataImage now = image.get();
     for (PartitionLog log : directory.logs()) {

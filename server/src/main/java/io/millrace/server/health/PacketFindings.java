@@ -35,13 +35,16 @@ final class PacketFindings {
   static final long OVERTAKE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
   static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
-  /** Less than other nodes wait for this one's findings. */
+  /** Shorter than the timeout of other nodes that ask for this node's findings. */
   static final Duration TIMEOUT = Duration.ofMillis(2_800);
 
   /** Each broker probes all others, so a good result is kept for a while. */
   private static final long GOOD_FOR_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** Each takes 18 bytes or more in the request and in its answer, so both exceed a jumbo frame. */
+  /**
+   * Each topic takes 18 bytes or more in the request and in the answer, so both exceed a jumbo
+   * frame.
+   */
   private static final int TOPICS_OF_LARGE_REQUEST = 600;
 
   private static final ConnectionConfig CONFIG =
@@ -115,7 +118,7 @@ final class PacketFindings {
         .build();
   }
 
-  /** Runs the task unless there is a result by then. */
+  /** Runs the task after the delay, unless {@code result} is complete by then. */
   private void after(long delayNanos, CompletableFuture<?> result, Runnable task) {
     brokers
         .nextLoop()

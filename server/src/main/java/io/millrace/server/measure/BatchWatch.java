@@ -30,7 +30,7 @@ final class BatchWatch {
   /** Smaller batches of equal size are probably single records, and not full batches. */
   private static final int MIN_BATCH_BYTES = 4 << 10;
 
-  /** From here on, a partition takes more than 1 MB/s. */
+  /** Larger batches are not reported, because they let a partition take more than 1 MB/s. */
   private static final int MAX_BATCH_BYTES = 256 << 10;
 
   /** The limit of idempotent producers, and the default of Kafka's producer. */
@@ -42,7 +42,10 @@ final class BatchWatch {
   /** Records differ in size, and compression is only estimated, so full batches vary this much. */
   private static final double SIZE_TOLERANCE = 0.25;
 
-  /** Above 4 in 5, which a producer with one large and four small batches could reach. */
+  /**
+   * The share of batches that must have the same size. It is above 4 in 5, which a producer without
+   * a backlog could reach with one large batch and four small ones.
+   */
   private static final double MIN_FULL_SHARE = 0.85;
 
   private static final double MIN_BUSY_SHARE = 0.8;

@@ -48,7 +48,8 @@ public final class RackMeter implements ServerMetrics.Source {
 
   private static final int PLACES = Place.values().length;
 
-  // The counters of all flows and places come first, and then those of what a setting could save.
+  // The array has a counter for each flow and place, followed by the counters of the bytes that a
+  // change of settings could save.
   private static final int NOT_RACK_AWARE = RackFlow.values().length * PLACES;
   private static final int NOT_COMPRESSED = NOT_RACK_AWARE + 1;
   private static final int NOT_RELAYED = NOT_RACK_AWARE + 2;
@@ -87,7 +88,10 @@ public final class RackMeter implements ServerMetrics.Source {
     return recompression != null && recompression.target() != Compression.NONE;
   }
 
-  /** Counts one topic of a response as it is sent, which lacks the records that are relayed. */
+  /**
+   * Counts one topic of a fetch response. Relayed records are not in the response, so they do not
+   * count.
+   */
   // hot
   void fetched(FetchRequest request, FetchableTopicResponse topic) {
     long bytes = 0;

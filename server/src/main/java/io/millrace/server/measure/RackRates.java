@@ -42,7 +42,8 @@ public final class RackRates {
 
   public synchronized DescribeRackTrafficResponse describe() {
     Sample oldest = samples.getFirst();
-    // Right after the start, a short burst would pass for a high rate.
+    // Divide by at least one sampling interval, or a burst just after the start would look like a
+    // high rate.
     double seconds = Math.max(SAMPLE_NANOS, clock.monotonicNanos() - oldest.nanos) / 1e9;
     long[] totals = meter.totals();
     long[] rates = new long[totals.length];

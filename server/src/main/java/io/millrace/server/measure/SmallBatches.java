@@ -38,7 +38,7 @@ public final class SmallBatches {
   private final Clock clock;
   private final Map<Peer, BatchWatch> watches = new ConcurrentHashMap<>();
 
-  /** A race only prunes twice. */
+  /** When the watches were last pruned. Needs no lock, because pruning twice is harmless. */
   private volatile long prunedNanos;
 
   public SmallBatches(
@@ -53,7 +53,7 @@ public final class SmallBatches {
   /**
    * Notes a request before its records are released. Runs on the connection's loop.
    *
-   * @return what must be told of the answer; null if the request is not watched
+   * @return the watch that the caller must notify of the answer; null if the request is not watched
    */
   // hot
   @Nullable BatchWatch arrived(RequestContext context, ProduceRequest request) {
@@ -108,7 +108,7 @@ public final class SmallBatches {
     watches.entrySet().removeIf(one -> !one.getKey().isOpen() || one.getValue().isSilent());
   }
 
-  /** Gives one finding for each connection, so that none names a second topic. */
+  /** Gives a separate finding for each connection, so that each finding names only one topic. */
   public void report(Consumer<Finding> out) {
     prune();
     for (BatchWatch watch : watches.values()) {

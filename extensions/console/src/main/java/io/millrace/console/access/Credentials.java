@@ -37,7 +37,10 @@ public final class Credentials {
     return context.broker().orElseThrow().logins().direct(listener.name());
   }
 
-  /** On the client listener, each attempt costs a connection. */
+  /**
+   * Counts a login attempt against the connection rate quota, as on the client listener, where each
+   * attempt needs a new connection.
+   */
   void countAttempt(Remote remote) {
     if (context.broker().orElseThrow().quotas().connectionDelayMillis(remote.address()) != 0) {
       throw new HttpException(

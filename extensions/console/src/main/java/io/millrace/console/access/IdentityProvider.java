@@ -105,7 +105,10 @@ final class IdentityProvider {
     }
   }
 
-  /** What kept the latest requests from working. Blocks until the first one has ended. */
+  /**
+   * Why the latest requests to the provider failed, if they did. Blocks until the first discovery
+   * request has ended.
+   */
   Optional<String> problem() {
     return discovery.problem().or(() -> Optional.of(clientRefusal()).filter(text -> refusesClient));
   }
@@ -128,7 +131,7 @@ final class IdentityProvider {
       String reason =
           "%s answered with status %s and the error %s"
               .formatted(endpoint, answer.getStatusCode(), error);
-      // Only this error is about the user. After any other, the same grant may work later.
+      // Only invalid_grant means that the user is refused. After other errors, a retry may work.
       throw OAuth2Error.INVALID_GRANT_CODE.equals(error)
           ? LoginFailure.refused(reason)
           : LoginFailure.temporary(reason);

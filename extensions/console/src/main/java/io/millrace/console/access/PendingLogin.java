@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /**
  * A login whose browser is at the provider. Only a cookie stores it, so any node can finish it, and
  * strangers cannot fill a node's memory. The state and the nonce are hashes of the PKCE verifier,
- * which ties all three to the browser that began.
+ * which ties all three to the browser that began the login.
  *
  * @param page the fragment of the console's URL to return to
  */

@@ -21,7 +21,10 @@ final class RefreshedLogin implements Sessions.Login {
   static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
   static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-  /** Less than other nodes wait for the node of a session. */
+  /**
+   * How long a request waits for a refresh. Shorter than the timeout of other nodes that ask this
+   * node about the session.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /** What the provider said about a user, and until when that holds. */

@@ -28,7 +28,10 @@ record SessionCookie(int node, String token) {
         .toList();
   }
 
-  /** Whether the browser of a request from a script uses HTTPS, which a proxy may end. */
+  /**
+   * Whether the browser uses HTTPS. Behind a proxy that terminates TLS, only the Origin header
+   * shows that, so the request must come from a script.
+   */
   static boolean isSecure(Request request) {
     return request.remote().usesTls()
         || String.valueOf(request.header("Origin")).startsWith("https:");

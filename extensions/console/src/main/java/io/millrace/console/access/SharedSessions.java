@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a session valid on all brokers. It stays on the node of its login, which the others ask for
- * each request, so that it ends everywhere at once and only one node refreshes it. Any thread.
+ * Makes a session valid on all brokers. Only the node of the login stores the session, and the
+ * other nodes ask that node on each request. So a session ends everywhere at once, and only one
+ * node refreshes it. Any thread.
  */
 final class SharedSessions {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSessions.class);
@@ -45,7 +46,10 @@ final class SharedSessions {
   private static final String REVISION = "revision";
   private static final String GROUP_PREFIX = "group:";
 
-  /** Reports without a user. They are not empty, which would mean an unknown kind of report. */
+  /**
+   * The answers for a session that has no user now. They have an entry, because an empty answer
+   * means that the node does not know this kind of report.
+   */
   private static final Map<String, String> ENDED = Map.of("state", "ended");
 
   private static final Map<String, String> PAUSED = Map.of("state", "paused");
@@ -86,8 +90,8 @@ final class SharedSessions {
   }
 
   /**
-   * The user of the first valid session. One whose node does not answer is not valid. Fails with
-   * {@link Sessions#paused} if there is only a session that waits for the identity provider.
+   * The user of the first valid session. A session whose node does not answer is not valid. Fails
+   * with {@link Sessions#paused} if there is only a session that waits for the identity provider.
    */
   CompletableFuture<Optional<Identity>> find(List<SessionCookie> cookies, InetAddress from) {
     return ask(cookies, this::findOwn, this::findAt)
@@ -111,7 +115,10 @@ final class SharedSessions {
         .exceptionally(TaskFailures.reportingBugs(failure -> PAUSED));
   }
 
-  /** An older node would drop the groups, and with them their denials. */
+  /**
+   * Hides sessions that have groups, because an older node would ignore the groups, and so miss the
+   * ACLs that deny them access.
+   */
   private CompletableFuture<Map<String, String>> findOwnForOlderNode(String id) {
     return findOwn(id)
         .thenApply(
@@ -127,7 +134,10 @@ final class SharedSessions {
                     : CompletableFuture.completedFuture(report));
   }
 
-  /** An older node has ignored the groups of a token. Only a stored user surely had no token. */
+  /**
+   * An older node ignores the groups in a token. So if this node reads groups, it accepts an older
+   * node's session only for a stored user, who cannot have logged in with a token.
+   */
   private Map<String, String> unlessGroupsAreLost(Map<String, String> report) {
     boolean mayBeToken = Long.toString(Identity.NOT_STORED).equals(report.get(REVISION));
     return readsGroups && mayBeToken ? ENDED : report;

@@ -66,12 +66,18 @@ final class SingleSignOn {
     context.health().addRemote("its identity provider", this::checkProvider);
   }
 
-  /** Has the callback's host, because the callback needs the cookie that {@link #begin} sets. */
+  /**
+   * The login URL is on the same host as the callback, because the callback needs the cookie that
+   * {@link #begin} sets.
+   */
   String loginUrl() {
     return config.console() + OidcConfig.LOGIN_PATH;
   }
 
-  /** Also ends the browser's sessions, because the callback does not get their cookies. */
+  /**
+   * Redirects to the provider. Ends the browser's earlier sessions now, because the browser will
+   * not send their cookies to the callback.
+   */
   CompletableFuture<Response> begin(Request request) {
     PendingLogin login = PendingLogin.begin(request.query("page").orElse("/"));
     List<SessionCookie> earlier = SessionCookie.of(request);
@@ -168,7 +174,8 @@ final class SingleSignOn {
         return Optional.empty();
       }
       OIDCTokens tokens = audited(from, user.name(), () -> provider.refresh(last));
-      // The last token may be spent, even if the checks below fail.
+      // Keep the new refresh token even if the checks below fail, because the old one may be used
+      // up.
       token = Objects.requireNonNullElse(tokens.getRefreshToken(), last);
       if (tokens.getIDToken() == null) {
         return Optional.empty();
@@ -189,7 +196,7 @@ final class SingleSignOn {
     try {
       return step.get();
     } catch (RuntimeException e) {
-      // The text of any other exception could quote a token.
+      // Report only the class of an unexpected exception, because its message could quote a token.
       LoginFailure failure =
           e instanceof LoginFailure known ? known : LoginFailure.temporary(e.getClass().getName());
       audit(from, user, failure);

@@ -123,7 +123,7 @@ final class MoveRoutes {
     return reassign(request, Optional.of(replicas));
   }
 
-  /** A move that does not fit could never end. */
+  /** Refuses a move to a broker without room for the replica, because that move could never end. */
   private static void checkRoom(Admin admin, TopicPartition partition, List<Integer> receivers) {
     var brokers = admin.describeCluster().join().brokers();
     BrokerRooms rooms = BrokerRooms.read(admin, brokers).join();

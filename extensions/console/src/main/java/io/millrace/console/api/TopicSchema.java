@@ -82,7 +82,10 @@ record TopicSchema(RegistryClient registry, String topic, RecordPart part) {
         .map(definition -> replaceContent(data, framed, definition, json));
   }
 
-  /** Only the original's own schema and message can keep the fields that JSON does not show. */
+  /**
+   * Refuses an original that has fields which its JSON does not show. An edited copy keeps such
+   * fields only if it is written with the original's schema and message type.
+   */
   void requireNoHiddenFields(ConsumerRecord<byte[], byte[]> original) {
     byte[] data = part.of(original);
     Framed framed = data == null ? null : Framed.read(part, original.headers(), data);

@@ -75,7 +75,8 @@ public final class Probes {
   }
 
   /**
-   * @param onlyIfWaitingHelps leaves out the harm that a stop does even with all nodes in sync
+   * @param onlyIfWaitingHelps ignores problems that waiting cannot solve, because a stop would
+   *     cause them even with all nodes in sync
    */
   @Internal
   public CompletableFuture<Response> safeToStop(boolean onlyIfWaitingHelps) {

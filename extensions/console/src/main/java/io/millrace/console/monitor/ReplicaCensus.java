@@ -11,7 +11,8 @@ import java.util.Map;
  *
  * @param behindHere replicas of this node that have a leader to catch up with and are not in sync
  * @param neededHere partitions that refuse writes with acks=all without this node
- * @param awaitedHere those of them that have a replica which may still get in sync
+ * @param awaitedHere the partitions of {@code neededHere} in which another replica may still catch
+ *     up
  */
 record ReplicaCensus(long revision, int behindHere, int neededHere, int awaitedHere) {
 

@@ -29,7 +29,7 @@ final class Audience {
   /**
    * The audiences of the topics that have subscribers.
    *
-   * @param ids all members, in an order that does not change by chance
+   * @param ids all members, in a deterministic order
    */
   static Map<Uuid, Audience> byTopic(GroupSpec group, Collection<String> ids) {
     Map<Set<Uuid>, List<String>> bySubscription = new LinkedHashMap<>();

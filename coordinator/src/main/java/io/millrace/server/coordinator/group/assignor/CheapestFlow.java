@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class CheapestFlow {
 
-  /** About a second. Other groups wait for the thread meanwhile. */
+  /** Limits a search to about one second, because it blocks the other groups on the same thread. */
   private static final long MAX_STEPS = 50_000_000;
 
   private static final long UNREACHED = Long.MAX_VALUE;
@@ -75,7 +75,7 @@ final class CheapestFlow {
     return false;
   }
 
-  /** Finds the best path to each node, as Bellman and Ford do. Returns false if out of steps. */
+  /** Finds the cheapest path to each node (Bellman-Ford). Returns false at the limit of steps. */
   private boolean measure(Node source) {
     for (Node node : nodes) {
       node.cost = UNREACHED;

@@ -140,7 +140,10 @@ final class Locality {
   /** The nodes through which bundles reach any member of an audience, or one in a certain rack. */
   private record Hubs(Node anywhere, Map<String, Node> byRack) {}
 
-  /** One search. Each of its three costs outweighs any sum of the lower ones. */
+  /**
+   * The flow network of one search. Its costs are scaled so that balance always outweighs locality,
+   * and locality always outweighs the number of moves.
+   */
   private final class Network {
     private static final long MOVE_COST = 1;
 
@@ -235,7 +238,10 @@ final class Locality {
       return node;
     }
 
-    /** The arcs take turns, so that the partitions of a topic are spread over the members. */
+    /**
+     * Deals bundles to the arcs in turn, so that the partitions of a topic are spread over the
+     * members.
+     */
     private void deal(Node from, List<Arc> arcs) {
       record Turn(Node to, int left) {}
       Deque<Turn> turns = new ArrayDeque<>();

@@ -88,8 +88,9 @@ final class RangeAssignor implements Assignor {
     Map<Partition, String> holders = new HashMap<>();
     assigned.forEach((id, partitions) -> partitions.forEach(one -> holders.put(one, id)));
 
-    // With equal subscriptions, the first members have the larger share of every topic, so no other
-    // choice is less even. Otherwise a larger share could go to a member that is busy elsewhere.
+    // With equal subscriptions, the first members get the extra partitions of every topic, so
+    // giving those to others cannot worsen the balance. With different subscriptions, an extra
+    // partition could go to a member that already has many of other topics.
     Shares shares = Set.copyOf(audiences.values()).size() == 1 ? Shares.EXCHANGEABLE : Shares.FIXED;
     copartitioned.forEach(
         (shape, topics) -> {

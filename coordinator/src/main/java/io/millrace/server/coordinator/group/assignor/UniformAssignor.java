@@ -82,7 +82,10 @@ final class UniformAssignor implements Assignor {
     }
   }
 
-  /** Members with the same topics. Only the emptiest one competes for a partition. */
+  /**
+   * Members with the same topics. Only the member with the fewest partitions competes for a free
+   * one.
+   */
   private static final class Peers {
     final NavigableSet<Owner> byLoad = new TreeSet<>(Owner.EMPTIEST_FIRST);
   }
@@ -200,7 +203,7 @@ final class UniformAssignor implements Assignor {
     private void moveAlong(Step last) {
       for (Step step = last; step.before != null; step = step.before) {
         Owner from = step.before.member;
-        // The last one, so that the first ones stay.
+        // Move the member's highest partition of the topic, so that its lower partitions stay.
         Partition moved = from.partitions.headSet(endOf(step.topic)).last();
         unrank(from);
         from.partitions.remove(moved);

@@ -15,7 +15,7 @@ const SIGN_ON_FAILURES = new Map([
   ["unavailable", "Single sign-on does not work at the moment. Try again, or log in another way."],
 ]);
 
-/** Why single sign-on has sent the browser back. Leaves the address without it, so that it shows only once. */
+/** Returns why single sign-on failed, and removes the reason from the URL, so that it shows only once. */
 function takeSignOnFailure() {
   const reason = new URLSearchParams(location.search).get("login");
   if (reason === null) return "";
