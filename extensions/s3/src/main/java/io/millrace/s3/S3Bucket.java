@@ -145,6 +145,8 @@ final class S3Bucket implements Bucket {
                                 object.key().substring(root.length()),
                                 object.size(),
                                 object.lastModified().toEpochMilli()))
+                    // With versions, SeaweedFS repeats this key, and a listing would never end.
+                    .filter(object -> !object.key().equals(after))
                     .toList();
             if (!found.isEmpty()) {
               return found;

@@ -103,6 +103,14 @@ class S3BucketTest extends BucketContract {
           List.of("relay/1/a", "relay/1/b", "relay/1/c", "relay/1/c", "relay/2/a", "topics/a")) {
         versioned.put(key, ObjectContent.of(new byte[10]));
       }
+      assertThat(versioned.list("relay/1/", "relay/1/b"))
+          .extracting(ListedObject::key)
+          .containsExactly("relay/1/c");
+      assertThat(versioned.list("relay/1/", "relay/1/c")).isEmpty();
+      assertThat(versioned.list("relay/", "relay/2/a")).isEmpty();
+      assertThat(versioned.list("relay/", "relay/1/c"))
+          .extracting(ListedObject::key)
+          .containsExactly("relay/2/a");
       List<String> old = List.of("relay/1/0", "relay/1/a", "relay/1/c", "relay/2/a");
 
       proxy.faults(request -> request.contains("versions") ? Fault.DENY : Fault.NONE);
