@@ -71,6 +71,10 @@ public final class DirectoryBucket implements Bucket {
   @Override
   public void put(String key, ObjectContent content) throws IOException {
     Path target = pathOf(key);
+    if (target.startsWith(relayDirectory())) {
+      putInPlace(target, content);
+      return;
+    }
     Path upload = beginUpload();
     try {
       write(upload, content);
@@ -91,6 +95,20 @@ public final class DirectoryBucket implements Bucket {
     DurableFiles.createDirectories(directory);
     Files.move(upload, target, StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.forceDirectory(directory);
+  }
+
+  private Path relayDirectory() {
+    return root.resolve(ObjectStore.RELAY_DIRECTORY);
+  }
+
+  /**
+   * Nobody reads an object of the relay before its upload has ended. Without staging, the relay's
+   * own listings also find the file that a crash leaves.
+   */
+  private void putInPlace(Path target, ObjectContent content) throws IOException {
+    requireMounted();
+    Files.createDirectories(requireNonNull(target.getParent()));
+    write(Files.createFile(target), content);
   }
 
   private Path beginUpload() throws IOException {
@@ -159,18 +177,14 @@ public final class DirectoryBucket implements Bucket {
     } catch (NoSuchFileException e) {
       requireMounted();
       // An empty root may be an unmounted disk, so it does not prove that the object is missing.
-      throw children(root).stream().allMatch(DirectoryBucket::isTransient)
+      // The relay writes without a claim, and so also into a bare mount point.
+      throw children(root).stream().allMatch(relayDirectory()::equals)
           ? new StoreException(
               StoreException.Kind.FAILED,
               root + " is missing or empty; check that its disk is mounted",
               e)
           : StoreException.missing(key);
     }
-  }
-
-  /** The relay writes without a claim, so its files can also be in a bare mount point. */
-  private static boolean isTransient(Path entry) {
-    return entry.endsWith(UPLOADS) || entry.endsWith(ObjectStore.RELAY_DIRECTORY);
   }
 
   private static ByteBuffer read(String key, FileChannel channel, long position, int length)

@@ -31,6 +31,14 @@ class DirectoryBucketTest extends BucketContract {
   }
 
   @Test
+  void lastObject_isMissingAfterItsDeletion() throws IOException {
+    put("cluster/checks/a", 1);
+    bucket().delete(List.of("cluster/checks/a"));
+
+    assertFails(StoreException.Kind.MISSING, () -> bucket().get("cluster/checks/a", 0, 1));
+  }
+
+  @Test
   void keyOutsideTheDirectory_isRefused() {
     assertFails(StoreException.Kind.DENIED, () -> put("../a", 1));
   }
