@@ -46,7 +46,8 @@ public record RackSaving(String setting, long bytesPerSecond, String advice) {
     double byChance = (racks - 1.0) / racks;
 
     List<RackSaving> savings = new ArrayList<>();
-    savings.add(localReads(RackReport.sum(RackFlow.CONSUMERS, answers).unknownRack() * byChance));
+    RackReport.Flow consumers = RackReport.sum(RackFlow.CONSUMERS, answers);
+    savings.add(localReads(consumers.unknownRack() * byChance, consumers.otherRack()));
     savings.add(compression(answers));
     savings.add(relay(brokers, byBroker));
     // With one rack, a producer elsewhere finds no nearer leader.
@@ -58,16 +59,18 @@ public record RackSaving(String setting, long bytesPerSecond, String advice) {
       savings.add(
           localWrites(
               RackReport.sum(RackFlow.PRODUCERS, answers).unknownRack() * byChance,
-              "Set it to true, with client.rack, in the producers that lack it. Brokers cannot tell whether Kafka's producers do."));
+              "Set it to true, with client.rack, in the producers that lack it. It is listed last, because brokers cannot tell whether Kafka's producers have it already."));
     }
     return savings.stream().filter(one -> one.bytesPerSecond >= MIN_BYTES_PER_SECOND).toList();
   }
 
-  private static RackSaving localReads(double bytes) {
+  private static RackSaving localReads(double withoutRack, long withOtherRack) {
     return new RackSaving(
         "client.rack",
-        Math.round(bytes),
-        "Set it in each consumer to the broker.rack of its zone, so that it reads from a replica there.");
+        Math.round(withoutRack) + withOtherRack,
+        withOtherRack > withoutRack
+            ? "Some consumers name a rack without a replica. Check that they spell it exactly as in broker.rack, and that each rack has a replica."
+            : "Set it in each consumer to the broker.rack of its zone, so that it reads from a replica there.");
   }
 
   private static RackSaving localWrites(double bytes, String advice) {

@@ -78,6 +78,17 @@ class RackReportTest {
   }
 
   @Test
+  void consumersWithAMistypedRack_areAskedToCheckIt() {
+    assertThat(onEach(traffic(new DescribedFlow("consumers", 0, MB, 0))).savings())
+        .singleElement()
+        .satisfies(
+            saving -> {
+              assertThat(saving.bytesPerSecond()).isEqualTo(3 * MB);
+              assertThat(saving.advice()).contains("spell");
+            });
+  }
+
+  @Test
   void trickle_getsNoAdvice() {
     assertThat(onEach(traffic(new DescribedFlow("consumers", 0, 0, 1_000))).savings()).isEmpty();
   }
