@@ -237,7 +237,7 @@ public enum Check {
       Severity.WARNING,
       "brokers on which the relay has stopped",
       "The records cross racks directly, so the relay saves nothing. No record is at risk.",
-      "Test the object store with the settings of broker {node}. The relay resumes by itself.",
+      "Check that all brokers have the same remote.storage.url, and test the store with the settings of broker {node}. The relay resumes by itself.",
       "millrace storage check FILE"),
   RELAY_UNAVAILABLE(
       Severity.WARNING,

@@ -121,7 +121,7 @@ public enum Metric {
 
   RELAY_BYTES(
       Type.COUNTER,
-      "Bytes of records for followers that accept the relay: relayed, or sent directly because the response was small, the follower had a backlog, or the store failed.",
+      "Bytes of records for followers that use the relay: relayed, or sent directly because the response was small, the follower had a backlog, or the store failed.",
       "outcome"),
   RELAY_CALLS(Type.COUNTER, "Calls of the relay to the object store.", "operation"),
 

@@ -47,7 +47,7 @@ public final class Relay implements AutoCloseable {
         downloads.computeIfAbsent(
             leaderId,
             id -> new GuardedCalls(context, "download the fetch responses of broker " + id));
-    return new RelayEndpoint(leaderId, direct, objects, calls);
+    return new RelayEndpoint(leaderId, direct, objects, calls, uploader::countAsFailed);
   }
 
   /** Lets the route of Fetch answer through the store. Other routes stay as they are. */

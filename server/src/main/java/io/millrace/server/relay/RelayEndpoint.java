@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The follower's side: offers to download each response, and does so if the leader accepts. */
 final class RelayEndpoint implements LeaderEndpoint {
@@ -29,11 +30,20 @@ final class RelayEndpoint implements LeaderEndpoint {
   private final RelayObjects objects;
   private final GuardedCalls downloads;
 
+  /** Gets the responses that came directly because downloads are paused. */
+  private final Consumer<FetchResponse> onBypassed;
+
   /** The requests as they were sent, by the fetcher's originals. */
   private final Map<FetchRequest, FetchRequest> inFlight =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
-  RelayEndpoint(int leaderId, LeaderEndpoint direct, RelayObjects objects, GuardedCalls downloads) {
+  RelayEndpoint(
+      int leaderId,
+      LeaderEndpoint direct,
+      RelayObjects objects,
+      GuardedCalls downloads,
+      Consumer<FetchResponse> onBypassed) {
+    this.onBypassed = onBypassed;
     this.leaderId = leaderId;
     this.direct = direct;
     this.objects = objects;
@@ -47,10 +57,13 @@ final class RelayEndpoint implements LeaderEndpoint {
     inFlight.put(request, sent);
     return response
         .whenComplete((answer, failure) -> inFlight.remove(request))
-        .thenCompose(this::resolve);
+        .thenCompose(answer -> resolve(sent, answer));
   }
 
-  private CompletableFuture<FetchResponse> resolve(FetchResponse response) {
+  private CompletableFuture<FetchResponse> resolve(FetchRequest sent, FetchResponse response) {
+    if (!sent.acceptsRelay()) {
+      onBypassed.accept(response);
+    }
     if (response.relayed().size() == 0) {
       return CompletableFuture.completedFuture(response);
     }

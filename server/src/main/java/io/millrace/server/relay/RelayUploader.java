@@ -20,7 +20,7 @@ final class RelayUploader {
     SMALL,
     /** Directly, because records arrive faster than the relay can pass them on. */
     BACKLOG,
-    /** Directly, because this upload or a recent one has failed. */
+    /** Directly, because an upload or a download has just failed. */
     FAILED
   }
 
@@ -78,6 +78,11 @@ final class RelayUploader {
               return counted(
                   Outcome.RELAYED, size, FetchResponse.builder().relayed(uploaded.get()).build());
             });
+  }
+
+  /** For a response that this broker has received. Its leader cannot know why it went directly. */
+  void countAsFailed(FetchResponse response) {
+    requireNonNull(bytes.get(Outcome.FAILED)).add(recordBytes(response));
   }
 
   private FetchResponse counted(Outcome outcome, long size, FetchResponse response) {

@@ -14,6 +14,8 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.replication.follower.LeaderEndpoint;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.store.ChunkCache;
 import io.millrace.store.MemoryStore;
 import io.millrace.store.MemoryStore.Fault;
@@ -157,6 +159,10 @@ class RelayTest {
     store.faults((operation, key) -> operation == Operation.GET ? fault : Fault.NONE);
 
     assertAsksAgainDirectly();
+
+    var metrics = new ServerMetrics();
+    follower.publish(metrics);
+    assertThat(metrics.value(Metric.RELAY_BYTES.with("failed"))).hasValue(RECORDS.length());
   }
 
   @Test
