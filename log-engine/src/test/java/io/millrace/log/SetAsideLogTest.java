@@ -373,15 +373,17 @@ class SetAsideLogTest {
   }
 
   @Test
-  void logWithADamagedNote_isStillListed() throws IOException {
+  void logOfAnUnknownTopic_keepsItsId_withADamagedNote() throws IOException {
     LogFixture fixture = written();
     fixture.manager.setAsideAsUnknown(ID);
     fixture.run();
-    fixture.disk.cut("stray." + ID.topicId() + "." + ID.partition() + "-stray/set-aside", 10);
+    fixture.disk.cut("stray." + ID.topicId() + "." + ID.partition() + ".1-stray/set-aside", 10);
     fixture.reopenDirectory();
 
     SetAsideLog found = fixture.manager.setAsideLogs().get(0);
     assertThat(found.hasName()).isFalse();
+    assertThat(found.id().topicId()).isEqualTo(ID.topicId());
+    assertThat(found.reason()).isEqualTo(SetAsideLog.Reason.UNKNOWN);
     open(fixture, found.id());
     assertThat(fixture.values()).endsWith("b", "c");
   }

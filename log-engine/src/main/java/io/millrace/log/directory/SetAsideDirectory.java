@@ -30,6 +30,11 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
   private static final Pattern STRAY =
       Pattern.compile("stray\\." + ID + "\\.(\\d{1,9})(\\.\\d+)?-stray");
 
+  /**
+   * Ends the name of a log that keeps its topic id. Other names count from 2, or have no number.
+   */
+  private static final String KEEPS_ID = ".1";
+
   /** A partition without its topic's name, which can change at an undelete. */
   record Key(Uuid topicId, int partition) {
     static Key of(TopicPartitionId id) {
@@ -50,6 +55,14 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
             known.logStart(),
             known.cleanedTo()),
         note);
+  }
+
+  /**
+   * The name for the log of an unknown topic. It says that the log keeps its id even without the
+   * note, because only that id leads to the topic's other logs and to its uploads.
+   */
+  static String nameOfUnknown(TopicPartitionId id) {
+    return "stray." + id.topicId() + "." + id.partition() + KEEPS_ID + "-stray";
   }
 
   /** The checkpoint entry in the name of a deleted topic's log; null for any other name. */
@@ -97,9 +110,12 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
         || !LogRecovery.hasRecords(storage, directory)) {
       return null; // such as what a power cut leaves of a new log
     }
-    // The id in the name may be that of a log which needed the place, so it must not be used.
     long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));
-    Uuid listedAs = derivedId(directory + " " + sinceMs);
+    // In any other name, the id may be that of a log which needed the place.
+    Uuid listedAs =
+        KEEPS_ID.equals(stray.group(3))
+            ? Uuid.parse(stray.group(1))
+            : derivedId(directory + " " + sinceMs);
     var known =
         OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
     return new SetAsideDirectory(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
@@ -130,7 +146,9 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
     if (parse(directory) != null) {
       return Reason.DELETED;
     }
-    return hasName() && id().equals(note.known().id()) ? Reason.UNKNOWN : Reason.SUPERSEDED;
+    boolean keepsId =
+        hasName() ? id().equals(note.known().id()) : directory.equals(nameOfUnknown(id()));
+    return keepsId ? Reason.UNKNOWN : Reason.SUPERSEDED;
   }
 
   OffsetsCheckpoint.Entry entry(TopicPartitionId id) {

@@ -143,7 +143,11 @@ final class SetAsideLogs {
       log = SetAsideDirectory.ofDeletedTopic(note);
       writeIfPossible(note, directory);
     } else {
-      log = new SetAsideDirectory(DirectoryOpener.setAsideName(storage, id), note);
+      String name = SetAsideDirectory.nameOfUnknown(id);
+      if (needsNewId || storage.exists(name)) {
+        name = DirectoryOpener.setAsideName(storage, id);
+      }
+      log = new SetAsideDirectory(name, note);
       note.write(storage, directory, true);
     }
     storage.rename(directory, log.directory());
