@@ -16,6 +16,11 @@ public interface Bucket extends AutoCloseable {
 
   ByteBuffer get(String key, long position, int length) throws IOException;
 
+  @Internal
+  default void readInto(String key, byte[] target, int length) throws IOException {
+    get(key, 0, length).get(target, 0, length);
+  }
+
   ByteBuffer getAll(String key, int maxBytes) throws IOException;
 
   List<ListedObject> list(String prefix, String after) throws IOException;

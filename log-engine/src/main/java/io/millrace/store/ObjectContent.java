@@ -1,5 +1,6 @@
 package io.millrace.store;
 
+import io.millrace.api.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -12,10 +13,16 @@ public interface ObjectContent {
   void read(ByteBuffer into, long position) throws IOException;
 
   static ObjectContent of(byte[] bytes) {
+    return of(bytes, bytes.length);
+  }
+
+  /** The first bytes of an array. */
+  @Internal
+  static ObjectContent of(byte[] bytes, int length) {
     return new ObjectContent() {
       @Override
       public long size() {
-        return bytes.length;
+        return length;
       }
 
       @Override

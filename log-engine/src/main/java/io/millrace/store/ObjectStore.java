@@ -22,6 +22,12 @@ public interface ObjectStore {
   /** Reads exactly {@code length} bytes. An object that ends earlier counts as damaged. */
   CompletableFuture<ByteBuffer> get(String key, long position, int length);
 
+  /** Like {@link #get} from position 0, into an array. Nothing is written after the completion. */
+  @Internal
+  default CompletableFuture<Void> readInto(String key, byte[] target, int length) {
+    return get(key, 0, length).thenAccept(bytes -> bytes.get(target, 0, length));
+  }
+
   /** Reads a whole object. One that is larger than {@code maxBytes} counts as damaged. */
   CompletableFuture<ByteBuffer> getAll(String key, int maxBytes);
 

@@ -96,6 +96,19 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
     return submit(reads, Operation.GET, () -> counted(bucket.get(key, position, length)));
   }
 
+  @Internal
+  @Override
+  public CompletableFuture<Void> readInto(String key, byte[] target, int length) {
+    return submit(
+            reads,
+            Operation.GET,
+            () -> {
+              bucket.readInto(key, target, length);
+              return length;
+            })
+        .thenAccept(counts(Operation.GET).bytes()::add);
+  }
+
   @Override
   public CompletableFuture<ByteBuffer> getAll(String key, int maxBytes) {
     return submit(reads, Operation.GET, () -> counted(bucket.getAll(key, maxBytes)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,17 @@ public abstract class BucketContract {
     assertThat(bucket().get("topics/a", size / 3, size - size / 3))
         .isEqualTo(expected.position(size / 3));
     assertThat(bucket().listAll("")).extracting(ListedObject::size).containsExactly((long) size);
+  }
+
+  @Test
+  void readIntoAnArray_fillsOnlyItsStart() throws IOException {
+    put("a", 1000);
+    byte[] target = new byte[1200];
+
+    bucket().readInto("a", target, 1000);
+
+    assertThat(target).isEqualTo(Arrays.copyOf(randomBytes(1000), 1200));
+    assertFails(StoreException.Kind.DAMAGED, () -> bucket().readInto("a", target, 1001));
   }
 
   @Test

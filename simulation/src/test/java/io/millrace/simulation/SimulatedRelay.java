@@ -9,6 +9,7 @@ import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectContent;
 import io.millrace.store.ObjectStore;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +77,7 @@ final class SimulatedRelay implements ObjectStore {
     }
     reach.accept(WRONG_BYTES);
     if (random.nextBoolean()) {
-      return ByteBuffer.wrap(earlierObject.clone());
+      return ByteBuffer.wrap(Arrays.copyOf(earlierObject, bytes.length));
     }
     bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
     return object;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -62,6 +63,16 @@ final class S3Bucket implements Bucket {
 
   @Override
   public ByteBuffer get(String key, long position, int length) throws IOException {
+    return getRange(key, position, length, byte[]::new);
+  }
+
+  @Override
+  public void readInto(String key, byte[] target, int length) throws IOException {
+    getRange(key, 0, length, size -> target);
+  }
+
+  private ByteBuffer getRange(String key, long position, int length, IntFunction<byte[]> arrays)
+      throws IOException {
     if (length == 0) {
       return ByteBuffer.allocate(0);
     }
@@ -70,6 +81,7 @@ final class S3Bucket implements Bucket {
         download(
             key,
             "bytes=" + range,
+            arrays,
             headers ->
                 headers.contentLength() == length
                     && (headers.contentRange() == null
@@ -86,14 +98,19 @@ final class S3Bucket implements Bucket {
 
   @Override
   public ByteBuffer getAll(String key, int maxBytes) throws IOException {
-    Download found = download(key, null, headers -> headers.contentLength() <= maxBytes);
+    Download found =
+        download(key, null, byte[]::new, headers -> headers.contentLength() <= maxBytes);
     if (found.bytes() == null) {
       throw StoreException.tooLarge(key, found.headers().contentLength(), maxBytes);
     }
     return found.bytes();
   }
 
-  private Download download(String key, @Nullable String range, Predicate<GetObjectResponse> wanted)
+  private Download download(
+      String key,
+      @Nullable String range,
+      IntFunction<byte[]> arrays,
+      Predicate<GetObjectResponse> wanted)
       throws StoreException {
     GetObjectRequest request =
         GetObjectRequest.builder().bucket(bucket).key(root + key).range(range).build();
@@ -111,10 +128,9 @@ final class S3Bucket implements Bucket {
                     body.abort();
                     return new Download(headers, null);
                   }
-                  return new Download(
-                      headers,
-                      ByteBuffer.wrap(
-                          WholeBodies.read(body, Math.toIntExact(headers.contentLength()))));
+                  int length = Math.toIntExact(headers.contentLength());
+                  byte[] bytes = WholeBodies.read(body, arrays.apply(length), length);
+                  return new Download(headers, ByteBuffer.wrap(bytes, 0, length));
                 }));
   }
 

@@ -39,14 +39,15 @@ final class WholeBodies implements ExecutionInterceptor {
       return context.responseBody();
     }
     try (InputStream body = context.responseBody().orElseGet(InputStream::nullInputStream)) {
-      return Optional.of(new ByteArrayInputStream(read(body, (int) length)));
+      return Optional.of(
+          new ByteArrayInputStream(read(body, new byte[(int) length], (int) length)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  static byte[] read(InputStream body, int length) {
-    byte[] bytes = new byte[length];
+  /** Fills the start of an array, and returns the array. */
+  static byte[] read(InputStream body, byte[] bytes, int length) {
     try {
       int received = body.readNBytes(bytes, 0, length);
       if (received < length) {

@@ -24,9 +24,8 @@ public final class HeapFrames {
     return out.finish();
   }
 
-  /** Copies a frame to the end of an array, which may wait for the disk. */
-  public static void copyToEnd(OutboundFrame frame, byte[] target) {
-    int start = Math.toIntExact(target.length - frame.sizeInBytes());
+  /** Copies a frame into an array, which may wait for the disk. */
+  public static void copy(OutboundFrame frame, byte[] target, int start) {
     frame.copyTo(Unpooled.wrappedBuffer(target).writerIndex(start));
   }
 

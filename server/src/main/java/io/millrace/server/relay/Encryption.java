@@ -30,54 +30,46 @@ final class Encryption {
   }
 
   /**
-   * Turns an array of the {@link #encryptedSize}, which ends with the plain text, into an object.
+   * Turns the first {@link #encryptedSize} bytes, which end with the plain text, into an object.
    */
   static void encrypt(byte[] bytes, int plainBytes, byte[] secret) {
+    int size = encryptedSize(plainBytes);
     try {
-      transform(Cipher.ENCRYPT_MODE, secret, bytes, bytes.length - plainBytes, bytes.length, 0);
+      transform(Cipher.ENCRYPT_MODE, secret, bytes, size - plainBytes, size);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the relay needs a JDK with AES-GCM", e);
     }
   }
 
   /**
-   * Decrypts a heap buffer, and returns the part that holds the plain text.
+   * Replaces the object at the start of an array by its plain text, and returns that text's size.
    *
-   * @param size of the object that the leader wrote; the tags cannot show that whole chunks are
+   * @param size must come from the leader, because the tags cannot show that whole chunks are
    *     missing
    */
-  static ByteBuffer decrypt(ByteBuffer object, int size, byte[] secret) throws StoreException {
-    if (object.remaining() != size) {
-      throw wrongBytes();
-    }
-    int start = object.arrayOffset() + object.position();
+  static int decrypt(byte[] bytes, int size, byte[] secret) throws StoreException {
     try {
-      int end = transform(Cipher.DECRYPT_MODE, secret, object.array(), start, start + size, start);
-      return object.slice(object.position(), end - start);
+      return transform(Cipher.DECRYPT_MODE, secret, bytes, 0, size);
     } catch (AEADBadTagException e) {
-      throw wrongBytes();
+      throw new StoreException(
+          StoreException.Kind.DAMAGED, "the store has returned other bytes than the leader wrote");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the relay needs a JDK with AES-GCM", e);
     }
   }
 
-  /** Returns the end of the output, which never overtakes the input. */
-  private static int transform(int mode, byte[] secret, byte[] bytes, int from, int to, int target)
+  /** Writes to the start of the array, never overtaking the input. Returns the bytes written. */
+  private static int transform(int mode, byte[] secret, byte[] bytes, int from, int to)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     var key = new SecretKeySpec(secret, "AES");
     int step = mode == Cipher.ENCRYPT_MODE ? CHUNK_BYTES : CHUNK_BYTES + TAG_BYTES;
-    int written = target;
+    int written = 0;
     for (int chunk = 0, at = from; at < to; chunk++, at += step) {
       byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(chunk).array();
       cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
       written += cipher.doFinal(bytes, at, Math.min(step, to - at), bytes, written);
     }
     return written;
-  }
-
-  private static StoreException wrongBytes() {
-    return new StoreException(
-        StoreException.Kind.DAMAGED, "the store has returned other bytes than the leader wrote");
   }
 }

@@ -29,9 +29,11 @@ final class RelayObjects {
   private static final Pattern KEY = Pattern.compile(PREFIX + "\\d+/[\\w-]{22}");
 
   private final RelayContext context;
+  private final BufferPool buffers;
 
   RelayObjects(RelayContext context) {
     this.context = context;
+    this.buffers = new BufferPool(context.memory(), context.timers());
   }
 
   static String prefixOf(int leaderId) {
@@ -47,30 +49,30 @@ final class RelayObjects {
   CompletableFuture<RelayedResponse> upload(FetchResponse response, short version) {
     OutboundFrame frame = HeapFrames.encode(response, version);
     int size = Encryption.encryptedSize(Math.toIntExact(frame.sizeInBytes()));
-    if (!context.memory().tryBorrow(size)) {
+    ByteBuffer buffer = buffers.take(size);
+    if (buffer == null) {
       frame.release();
       return lackOfMemory(size);
     }
     Uuid id = new Uuid(context.random().nextLong(), context.random().nextLong());
     byte[] secret = new byte[Encryption.SECRET_BYTES];
     context.random().nextBytes(secret);
-    return encrypt(frame, size, secret)
+    String key = prefixOf(context.nodeId()) + id;
+    return encrypt(frame, buffer, secret)
         .thenCompose(
-            bytes ->
-                context.objects().put(prefixOf(context.nodeId()) + id, ObjectContent.of(bytes)))
-        .whenComplete((stored, failure) -> context.memory().giveBack(size))
+            encrypted -> context.objects().put(key, ObjectContent.of(buffer.array(), size)))
+        .whenComplete((stored, failure) -> buffers.release(buffer))
         .thenApply(stored -> new RelayedResponse(id, size, ByteBuffer.wrap(secret), version));
   }
 
-  private CompletableFuture<byte[]> encrypt(OutboundFrame frame, int size, byte[] secret) {
+  private CompletableFuture<Void> encrypt(OutboundFrame frame, ByteBuffer buffer, byte[] secret) {
+    int plainBytes = (int) frame.sizeInBytes();
     try {
-      return CompletableFuture.supplyAsync(
+      return CompletableFuture.runAsync(
           () -> {
             try {
-              byte[] bytes = new byte[size];
-              HeapFrames.copyToEnd(frame, bytes);
-              Encryption.encrypt(bytes, (int) frame.sizeInBytes(), secret);
-              return bytes;
+              HeapFrames.copy(frame, buffer.array(), buffer.limit() - plainBytes);
+              Encryption.encrypt(buffer.array(), plainBytes, secret);
             } finally {
               frame.release();
             }
@@ -86,37 +88,39 @@ final class RelayObjects {
   CompletableFuture<FetchResponse> download(int leaderId, RelayedResponse relayed) {
     int size = relayed.size();
     if (size < Encryption.encryptedSize(Integer.BYTES)
+        || size > MAX_BYTES
         || relayed.secret().remaining() != Encryption.SECRET_BYTES) {
       return CompletableFuture.failedFuture(
           new StoreException(
               StoreException.Kind.DAMAGED,
               "the leader has described an impossible object of " + size + " bytes"));
     }
-    if (!context.memory().tryBorrow(size)) {
+    ByteBuffer buffer = buffers.take(size);
+    if (buffer == null) {
       return lackOfMemory(size);
     }
     byte[] secret = new byte[Encryption.SECRET_BYTES];
     relayed.secret().duplicate().get(secret);
-    Runnable giveBack = () -> context.memory().giveBack(size);
+    Runnable release = () -> buffers.release(buffer);
     return context
         .objects()
-        .get(prefixOf(leaderId) + relayed.objectId(), 0, size)
-        .thenApply(object -> decrypt(object, size, secret))
+        .readInto(prefixOf(leaderId) + relayed.objectId(), buffer.array(), size)
+        .thenApply(read -> decrypt(buffer, secret))
         .whenComplete(
             (frame, failure) -> {
               if (failure != null) {
-                giveBack.run();
+                release.run();
               }
             })
         .thenApply(
             frame ->
                 HeapFrames.decode(
-                    frame, giveBack, in -> FetchResponse.read(in, relayed.fetchVersion())));
+                    frame, release, in -> FetchResponse.read(in, relayed.fetchVersion())));
   }
 
-  private static ByteBuffer decrypt(ByteBuffer object, int size, byte[] secret) {
+  private static ByteBuffer decrypt(ByteBuffer object, byte[] secret) {
     try {
-      return Encryption.decrypt(object, size, secret);
+      return object.slice(0, Encryption.decrypt(object.array(), object.limit(), secret));
     } catch (StoreException e) {
       throw new CompletionException(e);
     }
