@@ -97,7 +97,7 @@ final class RackLoad implements AutoCloseable {
       throws IOException {
     long began = System.nanoTime();
     for (long index = 0; index < records; index++) {
-      long due = began + (long) (index * intervalNanos / STEP_NANOS) * STEP_NANOS;
+      long due = began + ((long) (index * intervalNanos / STEP_NANOS)) * STEP_NANOS;
       while (due - System.nanoTime() > 0) {
         LockSupport.parkNanos(due - System.nanoTime());
       }
