@@ -52,6 +52,11 @@ final class LeaderPartition implements PartitionRole {
   private final PartitionWaiters waiters;
   private final int leaderEpoch;
   private final long epochStartOffset;
+
+  /** Whether acknowledgements wait until a high watermark of this epoch is on the disk. */
+  private boolean mustStoreFirstCommit;
+
+  private boolean isStoringFirstCommit;
   private final InSyncControl inSync;
   private final PendingProduces awaitingCommit;
   private final PendingProduces awaitingDisk;
@@ -104,6 +109,7 @@ final class LeaderPartition implements PartitionRole {
     this.waiters = waiters;
     this.leaderEpoch = state.leaderEpoch();
     this.epochStartOffset = logEnd;
+    this.mustStoreFirstCommit = state.loss().isRecent(state.leaderEpoch());
     this.appendedEnd = logEnd;
     this.progress = Map.of();
     this.inSync = new InSyncControl(this, log, context, state);
@@ -641,12 +647,32 @@ final class LeaderPartition implements PartitionRole {
     }
     int minInSync = minInSync();
     if (inSync.size() >= minInSync) {
-      awaitingCommit.reached(log.highWatermark());
+      awaitingCommit.reached(acknowledgeableEnd());
       inSync.releaseEligible(); // min.insync.replicas may have been lowered
     } else {
       rejections.doubt(context.clock().monotonicNanos());
       awaitingCommit.failAll(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, tooFew(minInSync));
     }
+  }
+
+  /**
+   * A log that an unclean election has given up has a high watermark beyond this epoch's start. If
+   * the quorum is lost, only a stored high watermark shows that this epoch is no dead end.
+   */
+  private long acknowledgeableEnd() {
+    long highWatermark = log.highWatermark();
+    if (!mustStoreFirstCommit || highWatermark <= epochStartOffset) {
+      return highWatermark;
+    }
+    if (!isStoringFirstCommit) {
+      isStoringFirstCommit = true;
+      log.storeLogStart( // The same checkpoint has the high watermark.
+          () -> {
+            mustStoreFirstCommit = false;
+            answerCommitted();
+          });
+    }
+    return epochStartOffset;
   }
 
   /**

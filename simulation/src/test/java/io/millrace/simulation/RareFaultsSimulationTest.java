@@ -117,6 +117,29 @@ class RareFaultsSimulationTest {
   }
 
   @Test
+  void recordAfterAnUncleanElection_keepsItsOffset_ifTheQuorumIsLostRightAfterIt() {
+    play(
+        incident -> {
+          incident.create(1, 1, 2);
+          incident.allowUncleanElections();
+          incident.write(2);
+          KvView backup = incident.life.store();
+          incident.stop(2);
+          incident.write(3);
+          incident.stop(1);
+          incident.start(2);
+          incident.await("the election", () -> incident.state().leader() == 2);
+          incident.write(1);
+
+          incident.life.machines.forEach(machine -> machine.hold(false));
+          incident.life.loseLeader();
+          incident.life.disasters.recoverAndCheckNames(backup, false, Set.of(), Set.of());
+
+          assertThat(incident.leader().log().logEndOffset()).isEqualTo(3);
+        });
+  }
+
+  @Test
   void firstSegmentThatIsLostAfterAMoveBetweenDisks_isCopiedAgain() {
     play(
         incident -> {

@@ -33,6 +33,11 @@ public record Loss(
     return new Loss(missingDirectory, accepted, uncleanEpoch, epoch);
   }
 
+  /** Whether a loss has begun this leader epoch, or a replica has not caught up since one. */
+  public boolean isRecent(int leaderEpoch) {
+    return uncleanEpoch > 0 || (lastUncleanEpoch > 0 && lastUncleanEpoch == leaderEpoch);
+  }
+
   /** Keeps only the knowledge about unclean elections. */
   Loss electionsOnly(boolean allAreInSync) {
     return lastUncleanEpoch == 0
