@@ -95,7 +95,7 @@ class RelayClusterTest {
     Await.awaitTrue(
         () -> {
           sendBurst("orders", bursts[0]++);
-          return relayedBytes() > before + 3 * RECORDS_PER_BURST * VALUE.length();
+          return relayedBytes() > before + 3L * RECORDS_PER_BURST * VALUE.length();
         });
 
     assertThat(readInRackB("orders", bursts[0] * RECORDS_PER_BURST))

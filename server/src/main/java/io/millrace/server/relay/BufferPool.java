@@ -2,7 +2,6 @@ package io.millrace.server.relay;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.store.ChunkCache;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,8 +33,8 @@ final class BufferPool {
     this.timers = timers;
   }
 
-  /** A buffer whose limit is the size, with any content. Null if there is no memory. */
-  @Nullable ByteBuffer take(int size) {
+  /** An array of at least this size, with any content. Null if there is no memory. */
+  byte @Nullable [] take(int size) {
     boolean isPooled = size >= MIN_POOLED_BYTES;
     byte[] array = isPooled ? reuse(size) : null;
     if (array == null) {
@@ -48,7 +47,7 @@ final class BufferPool {
       }
       array = new byte[capacity];
     }
-    return ByteBuffer.wrap(array, 0, size);
+    return array;
   }
 
   private synchronized byte @Nullable [] reuse(int size) {
@@ -61,12 +60,12 @@ final class BufferPool {
     return smallest;
   }
 
-  synchronized void release(ByteBuffer buffer) {
-    if (buffer.capacity() < MIN_POOLED_BYTES) {
-      memory.giveBack(buffer.capacity());
+  synchronized void release(byte[] buffer) {
+    if (buffer.length < MIN_POOLED_BYTES) {
+      memory.giveBack(buffer.length);
       return;
     }
-    unused.add(buffer.array());
+    unused.add(buffer);
     if (!hasTimer) {
       try {
         timers.schedule(this::onTimer, KEPT_NANOS);

@@ -49,7 +49,7 @@ final class RelayObjects {
   CompletableFuture<RelayedResponse> upload(FetchResponse response, short version) {
     OutboundFrame frame = HeapFrames.encode(response, version);
     int size = Encryption.encryptedSize(Math.toIntExact(frame.sizeInBytes()));
-    ByteBuffer buffer = buffers.take(size);
+    byte[] buffer = buffers.take(size);
     if (buffer == null) {
       frame.release();
       return lackOfMemory(size);
@@ -58,21 +58,21 @@ final class RelayObjects {
     byte[] secret = new byte[Encryption.SECRET_BYTES];
     context.random().nextBytes(secret);
     String key = prefixOf(context.nodeId()) + id;
-    return encrypt(frame, buffer, secret)
-        .thenCompose(
-            encrypted -> context.objects().put(key, ObjectContent.of(buffer.array(), size)))
+    return encrypt(frame, buffer, size, secret)
+        .thenCompose(encrypted -> context.objects().put(key, ObjectContent.of(buffer, size)))
         .whenComplete((stored, failure) -> buffers.release(buffer))
         .thenApply(stored -> new RelayedResponse(id, size, ByteBuffer.wrap(secret), version));
   }
 
-  private CompletableFuture<Void> encrypt(OutboundFrame frame, ByteBuffer buffer, byte[] secret) {
+  private CompletableFuture<Void> encrypt(
+      OutboundFrame frame, byte[] buffer, int size, byte[] secret) {
     int plainBytes = (int) frame.sizeInBytes();
     try {
       return CompletableFuture.runAsync(
           () -> {
             try {
-              HeapFrames.copy(frame, buffer.array(), buffer.limit() - plainBytes);
-              Encryption.encrypt(buffer.array(), plainBytes, secret);
+              HeapFrames.copy(frame, buffer, size - plainBytes);
+              Encryption.encrypt(buffer, plainBytes, secret);
             } finally {
               frame.release();
             }
@@ -95,7 +95,7 @@ final class RelayObjects {
               StoreException.Kind.DAMAGED,
               "the leader has described an impossible object of " + size + " bytes"));
     }
-    ByteBuffer buffer = buffers.take(size);
+    byte[] buffer = buffers.take(size);
     if (buffer == null) {
       return lackOfMemory(size);
     }
@@ -104,8 +104,8 @@ final class RelayObjects {
     Runnable release = () -> buffers.release(buffer);
     return context
         .objects()
-        .readInto(prefixOf(leaderId) + relayed.objectId(), buffer.array(), size)
-        .thenApply(read -> decrypt(buffer, secret))
+        .readInto(prefixOf(leaderId) + relayed.objectId(), buffer, size)
+        .thenApply(read -> decrypt(buffer, size, secret))
         .whenComplete(
             (frame, failure) -> {
               if (failure != null) {
@@ -118,9 +118,9 @@ final class RelayObjects {
                     frame, release, in -> FetchResponse.read(in, relayed.fetchVersion())));
   }
 
-  private static ByteBuffer decrypt(ByteBuffer object, byte[] secret) {
+  private static ByteBuffer decrypt(byte[] object, int size, byte[] secret) {
     try {
-      return object.slice(0, Encryption.decrypt(object.array(), object.limit(), secret));
+      return ByteBuffer.wrap(object, 0, Encryption.decrypt(object, size, secret));
     } catch (StoreException e) {
       throw new CompletionException(e);
     }

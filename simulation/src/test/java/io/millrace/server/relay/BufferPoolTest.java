@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.store.ChunkCache;
 import io.millrace.store.MemoryStore;
-import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -17,30 +16,31 @@ class BufferPoolTest {
 
   @Test
   void releasedBuffer_isReusedOnce_andLeavesTheHeapWhenNobodyNeedsIt() {
-    ByteBuffer first = take(1_500_000);
+    byte[] first = take(1_500_000);
     pool.release(first);
 
-    ByteBuffer second = take(1_900_000);
-    ByteBuffer third = take(1_500_000);
-    assertThat(second.array()).isSameAs(first.array()).isNotSameAs(third.array());
-    assertThat(second.remaining()).isEqualTo(1_900_000);
+    byte[] second = take(1_900_000);
+    byte[] third = take(1_500_000);
+    assertThat(second).isSameAs(first).isNotSameAs(third);
+    assertThat(second.length).isGreaterThanOrEqualTo(1_900_000);
 
     pool.release(second);
     time.runFor(2 * BufferPool.KEPT_NANOS);
-    assertThat(cache.usedBytes()).isEqualTo(third.capacity());
+    assertThat(cache.usedBytes()).isEqualTo(third.length);
   }
 
   @Test
   void buffers_takeAtMostHalfOfTheCache_andUnusedOnesMakeRoom() {
-    ByteBuffer first = take(2_000_000);
+    byte[] first = take(2_000_000);
     assertThat(pool.take(3_000_000)).isNull();
 
     pool.release(first);
 
-    assertThat(take(3_000_000).capacity()).isEqualTo(cache.usedBytes());
+    int capacity = take(3_000_000).length;
+    assertThat(cache.usedBytes()).isEqualTo(capacity);
   }
 
-  private ByteBuffer take(int size) {
+  private byte[] take(int size) {
     return requireNonNull(pool.take(size));
   }
 }
