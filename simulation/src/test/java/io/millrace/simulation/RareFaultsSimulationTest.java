@@ -84,6 +84,49 @@ class RareFaultsSimulationTest {
                     seed, RareFaultsSimulationTest::deleteInOneHistoryAndWriteInAnother));
   }
 
+  @Test
+  void uploadsOfAnotherHistory_eraseNoRecordOfALogThatEndsBeforeThem() {
+    Seeds.oneIn(8)
+        .forEach(
+            seed ->
+                Incident.playWithStore(
+                    seed, RareFaultsSimulationTest::uploadInOneHistoryAndWriteLessInAnother));
+  }
+
+  private static void uploadInOneHistoryAndWriteLessInAnother(Incident incident) {
+    incident.create(1, 1, 2);
+    incident.write(2);
+    incident.crash(2, 1);
+    incident.pass(3);
+    Machine.Copy disk = incident.snapshot(1);
+    KvView metadata = incident.life.store();
+    incident.life.model.historiesPartAt(incident.life.model.moment());
+    incident.start(1, 2);
+    incident.await("both are in sync", () -> incident.state().isr().size() == 2);
+    incident.await("the preferred leader", () -> incident.state().leader() == 1);
+    incident.write(100);
+    incident.life.writers.deleteRecords(incident.leader(), 60);
+    incident.pass(2);
+    int epoch = incident.state().leaderEpoch();
+
+    incident.restoreQuorumAndBroker(metadata, 1, disk);
+    incident.write(40);
+    assertThat(incident.state().leaderEpoch()).isLessThanOrEqualTo(epoch);
+
+    incident.life.loseLeader();
+    incident.crash(1, 2);
+    incident.life.disasters.recoverAndCheckNames(incident.life.store(), false, Set.of(2), Set.of());
+    incident.life.model.historiesAreMerged();
+    incident.await("all serve", () -> incident.life.machines.stream().allMatch(Machine::isServing));
+    incident.await("the election", () -> incident.state().hasLeader());
+    incident.pass(1);
+    incident.life.storeOperator.orElseThrow().repair();
+
+    // The local retention may run at any moment from now on.
+    assertThat(incident.state().remote().startOffset()).isEqualTo(60);
+    assertThat(incident.life.machine(1).node.setAsideLogs()).isNotEmpty();
+  }
+
   private static void deleteInOneHistoryAndWriteInAnother(Incident incident) {
     incident.create(1, 1, 2);
     incident.write(25); // Both histories agree on the only upload.

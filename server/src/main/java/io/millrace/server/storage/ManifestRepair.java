@@ -137,8 +137,8 @@ final class ManifestRepair {
   }
 
   /**
-   * A manifest without records cannot be compared with the log. Its start may then be from another
-   * history, so the records before that start are set aside before they count as deleted.
+   * A manifest that shares no offset with the log cannot be compared with it, and may be from
+   * another history. The log's records are then set aside before they count as deleted.
    *
    * @return false if that has failed
    */
@@ -146,7 +146,8 @@ final class ManifestRepair {
       ReplicatedPartition replica, RemoteLog recorded, RemoteLog found) {
     PartitionLog log = replica.log();
     long from = Math.max(log.logStartOffset(), recorded.nextOffset());
-    if (found.hasRecords() || from >= Math.min(found.startOffset(), log.logEndOffset())) {
+    boolean overlaps = found.hasRecords() && log.logEndOffset() > found.startOffset();
+    if (overlaps || from >= Math.min(found.startOffset(), log.logEndOffset())) {
       return true;
     }
     try {
