@@ -59,7 +59,7 @@ public record RackSaving(String setting, long bytesPerSecond, String advice) {
       savings.add(
           localWrites(
               RackReport.sum(RackFlow.PRODUCERS, answers).unknownRack() * byChance,
-              "Set it to true, with client.rack, in the producers that lack it. It is listed last, because brokers cannot tell whether Kafka's producers have it already."));
+              "Set it to true, with client.rack, in the producers that lack it. Brokers cannot tell whether Kafka's producers have it already, so any other advice comes first."));
     }
     return savings.stream().filter(one -> one.bytesPerSecond >= MIN_BYTES_PER_SECOND).toList();
   }
