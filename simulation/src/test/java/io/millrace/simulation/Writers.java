@@ -167,7 +167,11 @@ final class Writers {
     byte[] key = item.key().getBytes(StandardCharsets.UTF_8);
     batch.append(
         cluster.time().wallMillis(), key, item.isTombstone() ? null : new byte[random.nextInt(60)]);
-    Runnable checkDisks = item.isTombstone() ? () -> {} : durability.expect(leader, item.key());
+    // An abort does not wait for the acknowledgement, so a compaction can remove the record first.
+    boolean mayBeCompacted =
+        model.owed.isAborted(item.key()) && leader.log().config().compaction().enabled();
+    Runnable checkDisks =
+        item.isTombstone() || mayBeCompacted ? () -> {} : durability.expect(leader, item.key());
     onSuccess(
         leader.append(batch.build().toHeap(), (short) -1, TIMEOUT_MS, -1),
         checkDisks,
