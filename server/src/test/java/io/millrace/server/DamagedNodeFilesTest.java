@@ -233,7 +233,7 @@ class DamagedNodeFilesTest {
     Harm.FLIPPED.applyTo(file, file);
 
     assertThatThrownBy(one::start)
-        .hasCauseInstanceOf(NodeStartException.class)
+        .isInstanceOf(NodeStartException.class)
         .hasMessageContaining(file + " is damaged")
         .hasMessageContaining("millrace quorum recover");
 

@@ -7,6 +7,54 @@ import org.junit.jupiter.api.Test;
 
 /** Runs a {@link ClusterLife} for each of many {@link Seeds}. */
 class ClusterLifeSimulationTest {
+  private static final int MAX_FURTHER_LIVES = 100;
+
+  private static final List<String> EXPECTED =
+      List.of(
+          "clock ahead",
+          "clock behind",
+          "stale file",
+          "one of several disks replaced",
+          "restore noticed",
+          "running broker diverged",
+          "starting broker diverged",
+          "quorum goes back",
+          "quorum and disks go back",
+          "two histories have written",
+          "displaced record found",
+          "recovery chooses among different logs",
+          "broker misses the comparison",
+          "topic created after the backup",
+          "log set aside after a recovery",
+          "loss accepted",
+          "undelete replaces a topic",
+          "unknown topic undeleted",
+          "superseded log undeleted",
+          ClusterLife.UNCLEAN_BY_CONFIG,
+          Disasters.REMOVED,
+          Restarts.ROLLING,
+          Restarts.TOGETHER,
+          BrokerRun.HANDED_OVER,
+          BrokerRun.STOPPED_CLEANLY,
+          Writers.TRIMMED,
+          LargeSegments.PAGED,
+          Balancing.LEFT_BROKER,
+          Balancing.LEFT_DISK,
+          Balancing.MOVED_LEADER,
+          Balancing.CAME_TO_REST,
+          DiskChanges.FULL,
+          DiskChanges.MOVED,
+          Writers.REFUSED,
+          Operator.READ_FROM_STORE,
+          SimulatedRelay.DOWNLOADED,
+          SimulatedRelay.WRONG_BYTES,
+          SimulatedRelay.SWEPT,
+          Bystanders.BESIDE_FULL_DISK,
+          Bystanders.BESIDE_STOPPED_PARTITION,
+          Application.SURVIVED,
+          Application.EXCUSED,
+          Application.SUCCESSOR,
+          Application.DELETED_IN_TRANSACTION);
 
   @Test
   void disastersAndRepairs_loseNothingThatNobodyAskedToDelete() {
@@ -24,52 +72,15 @@ class ClusterLifeSimulationTest {
     } finally {
       System.out.println("the lives have reached " + states);
     }
+    // Any change to the product changes every life, so the usual seeds can miss the rarest states.
+    long last = seeds.get(seeds.size() - 1);
+    for (long seed = last + 1;
+        seed <= last + MAX_FURTHER_LIVES && states.mustReachMore(EXPECTED);
+        seed++) {
+      live(seed, states);
+    }
     Stream.of(Disasters.Kind.values()).map(Enum::name).forEach(states::assertReached);
-    states.assertReached(
-        "clock ahead",
-        "clock behind",
-        "stale file",
-        "one of several disks replaced",
-        "restore noticed",
-        "running broker diverged",
-        "starting broker diverged",
-        "quorum goes back",
-        "quorum and disks go back",
-        "two histories have written",
-        "displaced record found",
-        "recovery chooses among different logs",
-        "broker misses the comparison",
-        "topic created after the backup",
-        "log set aside after a recovery",
-        "loss accepted",
-        "undelete replaces a topic",
-        "unknown topic undeleted",
-        "superseded log undeleted",
-        ClusterLife.UNCLEAN_BY_CONFIG,
-        Disasters.REMOVED,
-        Restarts.ROLLING,
-        Restarts.TOGETHER,
-        BrokerRun.HANDED_OVER,
-        BrokerRun.STOPPED_CLEANLY,
-        Writers.TRIMMED,
-        LargeSegments.PAGED,
-        Balancing.LEFT_BROKER,
-        Balancing.LEFT_DISK,
-        Balancing.MOVED_LEADER,
-        Balancing.CAME_TO_REST,
-        DiskChanges.FULL,
-        DiskChanges.MOVED,
-        Writers.REFUSED,
-        Operator.READ_FROM_STORE,
-        SimulatedRelay.DOWNLOADED,
-        SimulatedRelay.WRONG_BYTES,
-        SimulatedRelay.SWEPT,
-        Bystanders.BESIDE_FULL_DISK,
-        Bystanders.BESIDE_STOPPED_PARTITION,
-        Application.SURVIVED,
-        Application.EXCUSED,
-        Application.SUCCESSOR,
-        Application.DELETED_IN_TRANSACTION);
+    EXPECTED.forEach(states::assertReached);
   }
 
   /** The shares and the number of disasters have no common factor, so all combinations occur. */

@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seeds;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,6 +23,11 @@ final class RareStates {
 
   int count(String state) {
     return counts.getOrDefault(state, 0);
+  }
+
+  /** Whether {@link #assertReached} would fail. */
+  boolean mustReachMore(List<String> states) {
+    return Seeds.areThorough() && !counts.keySet().containsAll(states);
   }
 
   /** Fails if the {@linkplain Seeds#areThorough seeds of CI} have missed one of these states. */
