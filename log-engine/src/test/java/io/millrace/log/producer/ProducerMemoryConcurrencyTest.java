@@ -28,11 +28,12 @@ final class ProducerMemoryConcurrencyTest {
     Releasing() {
       deleted.countIn(budget, "orders");
       other.countIn(budget, "orders");
-      deleted.add(200);
     }
 
     @Override
     public void first() {
+      // Not in the constructor, where Lincheck cannot control the random levels of a skip list.
+      deleted.add(200);
       deleted.add(30);
       other.add(150);
     }
