@@ -36,16 +36,16 @@ final class BatchFinder {
         }
         at += RecordBatch.HEADER_SIZE;
       } else {
-        at += skippable(buffer, at + MAGIC_AT);
+        at += skippable(bytes, buffer, at + MAGIC_AT);
       }
     }
   }
 
   /** How many bytes after this position cannot be the magic byte of a batch. */
-  private static int skippable(ByteBuffer buffer, int at) {
+  private static int skippable(byte[] bytes, ByteBuffer buffer, int at) {
     long word = buffer.getLong(at + 1);
     if (word == 0) {
-      return zerosFrom(buffer.array(), at + 1);
+      return zerosFrom(bytes, at + 1);
     }
     int count = 0;
     while (count < Long.BYTES && (byte) (word >>> (56 - 8 * count)) != RecordBatch.MAGIC) {
