@@ -69,10 +69,11 @@ final class SimulatedRelay implements ObjectStore {
   }
 
   private ByteBuffer maybeFalsify(ByteBuffer object) {
-    byte[] bytes = object.array();
+    byte[] bytes = new byte[object.remaining()];
+    object.duplicate().get(bytes);
     if (!isFaulty.getAsBoolean() || random.nextInt(15) > 0) {
       reach.accept(DOWNLOADED);
-      earlierObject = bytes.clone();
+      earlierObject = bytes;
       return object;
     }
     reach.accept(WRONG_BYTES);
@@ -80,7 +81,7 @@ final class SimulatedRelay implements ObjectStore {
       return ByteBuffer.wrap(Arrays.copyOf(earlierObject, bytes.length));
     }
     bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-    return object;
+    return ByteBuffer.wrap(bytes);
   }
 
   @Override
