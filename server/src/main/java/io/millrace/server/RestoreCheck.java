@@ -86,8 +86,7 @@ final class RestoreCheck implements NodeService {
               .filter(path -> older.contains(directories.idOf(path)))
               .toList());
       giveUpClaims(
-          withCurrentMark(
-              directories, quorum.evidence(), older, quorum.image().cluster().marksOf(nodeId)),
+          withCurrentMark(quorum.evidence(), quorum.image().cluster().marksOf(nodeId)),
           id -> logs.log(id) != null);
       raiseMarks(directories, older, quorum.image().cluster().marksOf(nodeId));
     }
@@ -125,19 +124,18 @@ final class RestoreCheck implements NodeService {
         quorum.evidence().directories());
   }
 
-  /** A directory without a mark may have gone back together with the older ones. */
-  static List<Path> withCurrentMark(
-      DataDirectories directories,
-      StartEvidence evidence,
-      List<Uuid> older,
-      Map<Uuid, Long> stored) {
+  /**
+   * The directories that have the mark of the broker's last report, or a later one. A directory
+   * that has no mark or has missed that report may have gone back together with the older ones.
+   */
+  static List<Path> withCurrentMark(StartEvidence evidence, Map<Uuid, Long> stored) {
+    long last = stored.values().stream().reduce(0L, Math::max);
     List<Path> current = new ArrayList<>();
     evidence
         .directories()
         .forEach(
             (path, found) -> {
-              Uuid id = directories.idOf(path);
-              if (found.mark() != null && stored.containsKey(id) && !older.contains(id)) {
+              if (found.mark() != null && found.mark() >= last) {
                 current.add(path);
               }
             });

@@ -88,12 +88,10 @@ public final class StartRules {
       LogManager logs,
       MetadataImage image,
       LongPredicate isFromBeforeRecovery) {
-    List<Uuid> older = evidence.judge(image, isFromBeforeRecovery).withOlderMark();
     List<Path> current =
         missesRun(image, isFromBeforeRecovery)
             ? List.of()
-            : RestoreCheck.withCurrentMark(
-                directories, evidence, older, image.cluster().marksOf(nodeId));
+            : RestoreCheck.withCurrentMark(evidence, image.cluster().marksOf(nodeId));
     return RestoreCheck.report(
         nodeId, directories, current, hasLog, id -> logs.log(id) != null, image);
   }

@@ -24,7 +24,7 @@ public record ClusterImage(
     this(clusterId, brokers, PersistentMap.empty());
   }
 
-  /** The marks that a broker has reported last, by directory id. */
+  /** The last mark that a broker has reported for each directory, by directory id. */
   @Internal
   public Map<Uuid, Long> marksOf(int id) {
     Map<Uuid, Long> reported = marks.get(id);

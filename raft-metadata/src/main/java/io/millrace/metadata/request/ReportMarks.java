@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * A broker reports the rising numbers that it has flushed to its data directories. A directory that
- * later has a lower one has gone back in time. The report replaces the previous one, unless a
- * partition waits for a missing directory, which could return as an old copy.
+ * later has a lower one has gone back in time. A directory that the report leaves out keeps its
+ * mark, because it may only be full, failed or not mounted, and could return as an old copy.
  *
  * @param brokerEpoch the epoch of its registration
  * @param marks by directory id
@@ -20,6 +20,9 @@ import java.util.Map;
 @Internal
 public record ReportMarks(int brokerId, long brokerEpoch, Map<Uuid, Long> marks)
     implements ControllerRequest<Result> {
+
+  /** Limits the growth for a broker that gets new disks at each start. The oldest marks go. */
+  static final int MAX_ABSENT_DIRECTORIES = 100;
 
   public ReportMarks {
     marks = Map.copyOf(marks);
@@ -29,10 +32,7 @@ public record ReportMarks(int brokerId, long brokerEpoch, Map<Uuid, Long> marks)
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
     Result sender = BrokerEpochs.check(image, brokerId, brokerEpoch);
     Map<Uuid, Long> stored = image.cluster().marksOf(brokerId);
-    Map<Uuid, Long> next = new HashMap<>(marks);
-    if (!marks.keySet().containsAll(stored.keySet()) && isDirectoryAwaited(image)) {
-      stored.forEach(next::putIfAbsent);
-    }
+    Map<Uuid, Long> next = mergeWith(stored);
     if (!sender.isOk() || stored.equals(next)) {
       return ControlDecision.answer(sender);
     }
@@ -40,8 +40,16 @@ public record ReportMarks(int brokerId, long brokerEpoch, Map<Uuid, Long> marks)
         List.of(MetadataChange.put(new BrokerMarksRecord(brokerId, next))), Result.OK);
   }
 
-  private boolean isDirectoryAwaited(MetadataImage image) {
-    return image.topics().partitionsOn(brokerId).stream()
-        .anyMatch(partition -> partition.state().loss().missingDirectory() != null);
+  /** A delayed report lowers no mark. */
+  private Map<Uuid, Long> mergeWith(Map<Uuid, Long> stored) {
+    Map<Uuid, Long> merged = new HashMap<>(stored);
+    marks.forEach((directory, mark) -> merged.merge(directory, mark, Math::max));
+    stored.entrySet().stream()
+        .filter(entry -> !marks.containsKey(entry.getKey()))
+        .sorted(
+            Map.Entry.<Uuid, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+        .skip(MAX_ABSENT_DIRECTORIES)
+        .forEach(entry -> merged.remove(entry.getKey()));
+    return merged;
   }
 }
