@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import static io.millrace.log.CompactedLog.bytes;
 import static io.millrace.log.CompactedLog.clean;
 import static io.millrace.log.CompactedLog.offsets;
 import static io.millrace.log.CompactedLog.put;
@@ -8,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.AtomicFile;
+import io.millrace.protocol.record.ControlRecords;
+import io.millrace.protocol.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,40 @@ class RemovedTombstonesTest {
     fixture.crashAndReopen();
 
     assertThat(fixture.log.removedTombstonesEnd()).isEqualTo(4);
+  }
+
+  @Test
+  void compactedPart_includesTheMarkerOfACleanedTransaction() {
+    LogFixture fixture = CompactedLog.open();
+    put(fixture, "a", "old");
+    fixture.append(
+        new RecordBatchBuilder(1 << 10)
+            .producerState(7, (short) 0, 0)
+            .transactional(true)
+            .append(fixture.clock.wallMillis(), bytes("a"), bytes("new"))
+            .build());
+    seal(fixture);
+    long marker = fixture.log.logEndOffset();
+    fixture.append(
+        ControlRecords.endTransactionMarker(fixture.clock.wallMillis(), 7, (short) 0, true, 1));
+    fixture.log.setHighWatermark(marker + 1);
+
+    clean(fixture);
+    fixture.crashAndReopen();
+
+    assertThat(offsets(fixture)).doesNotContain(0L);
+    assertThat(fixture.log.compactedEnd()).isEqualTo(marker + 1);
+  }
+
+  @Test
+  void logThatIsTruncatedAsOutdated_hasItsMarkWithoutWaitingForAFlush() {
+    LogFixture fixture = withTombstone();
+
+    fixture.log.truncateAsOutdated(2, "a test");
+    fixture.crashAndReopen();
+
+    assertThat(fixture.log.logEndOffset()).isEqualTo(2);
+    assertThat(fixture.log.damage()).isEqualTo("a test");
   }
 
   @Test

@@ -75,6 +75,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** Whether the log was empty in this role, so that all its records are from this leader. */
   private boolean copiesFromStart;
 
+  /**
+   * Whether this is an unfinished copy of a compacted log from before an unclean election. It lacks
+   * records that later ones had replaced, and this leader may not have those later ones.
+   */
+  private final boolean mayLackReplacedRecords;
+
   /** The log end including pending writes; the log publishes its own end a little later. */
   private long appendedEnd;
 
@@ -146,6 +152,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.onPurpose = onPurpose;
     this.giveUpLog = giveUpLog;
     this.appendedEnd = logEnd;
+    this.mayLackReplacedRecords =
+        log.compactedEnd() > logEnd
+            && !state.isElectable(nodeId)
+            && !ErasureGate.trustsLeadersStart(log, state);
     this.snapshot = snapshotOf(state);
     this.state = state;
     this.beingFilled = isBeingFilled(state, nodeId);
@@ -171,6 +181,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.state = before.state;
     this.beingFilled = before.beingFilled;
     this.copiesFromStart = before.copiesFromStart;
+    this.mayLackReplacedRecords = before.mayLackReplacedRecords;
   }
 
   static boolean isBeingFilled(PartitionImage state, int nodeId) {
@@ -419,6 +430,13 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       refuse("asked at " + data.position().fetchOffset() + " but the log ends at " + appendedEnd);
       return false;
     }
+    if (mayLackReplacedRecords && !copiesFromStart) {
+      giveUp(
+          "this log was copied from one that was compacted up to offset %s, and leader %s may lack"
+                  .formatted(log.compactedEnd(), leaderId)
+              + " the newer records after an unclean election");
+      return false;
+    }
     if (data.logStartOffset() == appendedEnd
         && mustStartAgain()
         && !restartAt(appendedEnd, false)) {
@@ -659,7 +677,6 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
       return false;
     }
-    long compactedEnd = log.compactedEnd();
     if (to < log.highWatermark()) {
       LOG.warn(
           "truncating below the high watermark partition={} to={} highWatermark={} leader={} leaderEpoch={};"
@@ -679,6 +696,18 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch,
         leaders,
         local);
+    if (log.logStartOffset() < to && to < log.compactedEnd()) {
+      // Compaction may have removed earlier records in favor of the truncated records. The rebuild
+      // comes after the truncation, so that the former segments do not diverge from the leader's.
+      String reason =
+          "this log was compacted up to offset %s, but the log of leader %s differs from offset %s"
+                  .formatted(log.compactedEnd(), leaderId, to)
+              + " on. Was there an unclean election or a restore?";
+      refuse(reason);
+      log.truncateAsOutdated(to, reason);
+      appendedEnd = log.logEndOffset();
+      return false;
+    }
     if (to > 0 && to == log.logStartOffset() && !isCandidate()) {
       // The logs may diverge even earlier, where this one has no records left to compare.
       log.truncateFullyAndStartAt(0);
@@ -690,20 +719,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
     appendedEnd = log.logEndOffset();
     lacksOwnCopy = true; // The former segments would bring the truncated records back.
-    // Compaction may have removed earlier records in favor of the truncated records. The rebuild
-    // comes after the truncation, so that the former segments do not diverge from the leader's log.
-    boolean lacksRecords = to < compactedEnd && log.logStartOffset() < appendedEnd;
-    if (lacksRecords) {
-      giveUp(
-          "this log was compacted up to offset "
-              + compactedEnd
-              + ", but the log of leader "
-              + leaderId
-              + " differs from offset "
-              + to
-              + " on. Was there an unclean election or a restore?");
-    }
-    return !lacksRecords;
+    return true;
   }
 
   /**

@@ -12,6 +12,7 @@ import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.simulated.Batches;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.protocol.ErrorCode;
@@ -397,6 +398,30 @@ class FollowerPartitionTest {
     node.runAll();
 
     assertThat(node.log.logEndOffset()).isEqualTo(second + 1);
+    assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, false", "4, true"})
+  void unfinishedCopyOfACompactedLog_isRebuiltAfterAnUncleanElection(
+      int uncleanEpoch, boolean isRebuilt) {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    node.append.execute(() -> node.log.reconfigure(node.logConfig));
+    FetchTarget target = follow(2, 3, 0, 2);
+    target.take(data(batch(1, 3, "a"), 1_000_000), listener);
+    node.runAll();
+
+    node.partition.apply(
+        new PartitionImage(0, List.of(1, 2, 3), List.of(3), 3, 4, 1)
+            .withLoss(Loss.since(uncleanEpoch)),
+        next -> node.following = next);
+    node.runAll();
+    target = Objects.requireNonNull(node.following);
+    target.start(listener);
+    node.runAll();
+    target.take(data(batch(2, 3, "b"), 3), listener);
+    node.runAll();
+
     assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
   }
 

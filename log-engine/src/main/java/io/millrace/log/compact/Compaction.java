@@ -15,6 +15,7 @@ import io.millrace.protocol.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -92,6 +93,9 @@ public final class Compaction {
   /** Producers whose transaction is open at the start of the next group and still has records. */
   private Set<Long> withRecords = Set.of();
 
+  /** Producers whose last mapped batch belongs to a transaction and is not its marker. */
+  private final Set<Long> awaitingMarker = new HashSet<>();
+
   private final long goal;
   private final ReadMemory.Lease memory;
   private final ByteBuffer readBuffer;
@@ -152,6 +156,12 @@ public final class Compaction {
   /** The end of the clean part once this cleaning is done. */
   public long mappedEnd() {
     return mappedEnd;
+  }
+
+  /** Whether a mapped transaction has its marker at or after {@link #mappedEnd}. */
+  @Internal
+  public boolean endsInTransaction() {
+    return !awaitingMarker.isEmpty();
   }
 
   /** When the next tombstone may be removed; known at the end. */
@@ -254,9 +264,16 @@ public final class Compaction {
       return;
     }
     bytesRead += batch.sizeInBytes();
-    if (batch.baseOffset() >= task.firstDirty() && !take(batch)) {
+    if (batch.baseOffset() < task.firstDirty()) {
+      return;
+    }
+    if (!take(batch)) {
       mappedEnd = batch.baseOffset();
       beginCleaning();
+    } else if (batch.isControl()) {
+      awaitingMarker.remove(batch.producerId());
+    } else if (batch.isTransactional()) {
+      awaitingMarker.add(batch.producerId());
     }
   }
 

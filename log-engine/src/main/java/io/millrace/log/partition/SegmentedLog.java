@@ -519,7 +519,10 @@ public final class SegmentedLog implements PartitionLog {
   /** Stores what a cleaning has removed, before its segments are swapped in. Cleaner loop. */
   @Internal
   public void storeRemovedTombstones(Compaction cleaning) throws IOException {
-    state.removedTombstones.raise(cleaning.removedTombstonesEnd(), cleaning.mappedEnd());
+    // The cleaning relies on the marker of each transaction, and all those markers are committed.
+    long reliesOn = cleaning.endsInTransaction() ? highWatermark() : 0;
+    state.removedTombstones.raise(
+        cleaning.removedTombstonesEnd(), Math.max(cleaning.mappedEnd(), reliesOn));
     state.removedTombstones.store();
   }
 
@@ -734,6 +737,14 @@ public final class SegmentedLog implements PartitionLog {
       repair.damageFound(new LogDamage(logStartOffset(), reason));
       takeOutOfService(reason);
     }
+  }
+
+  @Internal
+  @Override
+  public void truncateAsOutdated(long offset, String reason) {
+    onDisk("truncation", () -> repair.markNow(new LogDamage(logStartOffset(), reason)));
+    truncateTo(offset);
+    takeOutOfService(reason);
   }
 
   /**
