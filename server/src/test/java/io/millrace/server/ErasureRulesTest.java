@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -61,10 +62,11 @@ class ErasureRulesTest {
 
   @ArchTest
   void onlyTheEraserRemovesTheDirectoryOfALog(JavaClasses classes) {
+    var aboveSingleLogs =
+        resideInAnyPackage("..log.directory", "..log.removal", "..log.flush", "..log.cleaner");
     assertThat(
             accesses(classes, LogStorage.class, List.of("delete", "deleteContents"))
-                .filter(
-                    access -> access.getOriginOwner().getPackageName().endsWith(".log.directory"))
+                .filter(access -> aboveSingleLogs.test(access.getOriginOwner()))
                 .filter(access -> !type(access).equals("LogEraser"))
                 .map(access -> type(access) + "." + access.getOrigin().getName())
                 .collect(Collectors.toSet()))

@@ -11,13 +11,17 @@ import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.removal.InterruptedCopy;
+import io.millrace.log.removal.LogEraser;
+import io.millrace.log.removal.Occupant;
+import io.millrace.log.removal.SetAsideDirectory;
+import io.millrace.log.removal.SetAsideLogs;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.SegmentCheckpoint;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
-import io.millrace.protocol.Uuid;
 import io.millrace.recovery.LastStop;
 import io.millrace.recovery.LastStop.Checkpoint;
 import java.io.Closeable;
@@ -30,7 +34,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,13 +48,6 @@ final class DirectoryOpener {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryOpener.class);
 
   private static final String CLEAN_FILE = LogDirectory.CLEAN_STOP_FILE;
-  private static final String DELETED_PREFIX = "deleted.";
-  private static final String DELETED_SUFFIX = "-delete";
-
-  /**
-   * Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log.
-   */
-  private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
   private static final long UNREADABLE = -1;
 
@@ -72,37 +68,6 @@ final class DirectoryOpener {
     this.storage = storage;
     this.config = config;
     this.clock = clock;
-  }
-
-  /**
-   * The name of a deleted log until its files are removed; never a valid partition directory name.
-   */
-  static String deletedName(TopicPartitionId id) {
-    return DELETED_PREFIX + id.topicId() + "." + id.partition() + DELETED_SUFFIX;
-  }
-
-  /**
-   * A name that makes the next start remove a directory. It has a made-up topic id, because the
-   * real id would tell that start that the replica's log was erased.
-   *
-   * @param origin tells directories apart that get their names at the same moment
-   */
-  static String unrelatedDeletedName(TopicPartitionId id, String origin, Clock clock) {
-    Uuid unused = SetAsideDirectory.derivedId(origin + " " + clock.monotonicNanos());
-    return deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
-  }
-
-  /**
-   * An unused name for files that occupy the path of a replica's log; never a valid partition
-   * directory name.
-   */
-  static String setAsideName(LogStorage storage, TopicPartitionId id) throws IOException {
-    String base = "stray." + id.topicId() + "." + id.partition();
-    String name = base + "-stray";
-    for (int i = 2; storage.exists(name); i++) {
-      name = base + "." + i + "-stray";
-    }
-    return name;
   }
 
   static void markClean(LogStorage storage) throws IOException {
@@ -256,7 +221,7 @@ final class DirectoryOpener {
   }
 
   private void createAgain(TopicPartitionId id) throws IOException {
-    if (!storage.exists(deletedName(id))) {
+    if (!storage.exists(LogEraser.deletedName(id))) {
       LogCreation.restore(storage, id);
     }
   }
@@ -272,7 +237,7 @@ final class DirectoryOpener {
 
       if (known.recoveryPoint() > known.logStart()
           && !storage.exists(id.directoryName())
-          && !names.contains(deletedName(id))
+          && !names.contains(LogEraser.deletedName(id))
           && !wasRenamed(runtime, known)) {
         boolean isInJournal = unreadable.contains(id.directoryName());
         refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);
@@ -307,7 +272,7 @@ final class DirectoryOpener {
   }
 
   private boolean isErased(String name) {
-    return DELETED_NAME.matcher(name).matches() && storage.isDirectory(name);
+    return LogEraser.isDeletedName(name) && storage.isDirectory(name);
   }
 
   /** Only after a checkpoint without these logs, or the next start would miss them. */
@@ -322,7 +287,7 @@ final class DirectoryOpener {
   }
 
   private static boolean isLeftover(String name) {
-    return DELETED_NAME.matcher(name).matches()
+    return LogEraser.isDeletedName(name)
         || name.equals(FileProbe.DIRECTORY)
         || name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);

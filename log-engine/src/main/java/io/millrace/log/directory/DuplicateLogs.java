@@ -1,10 +1,11 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.TopicPartitionId;
-import io.millrace.log.directory.SetAsideDirectory.Key;
 import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.removal.SetAsideDirectory;
+import io.millrace.log.removal.SetAsideDirectory.Key;
 import io.millrace.replica.LogComparator;
 import io.millrace.replica.LogExtent;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.log.SetAsideLog.Expiry;
 import io.millrace.log.SetAsideLog.Reason;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.BatchScanner;

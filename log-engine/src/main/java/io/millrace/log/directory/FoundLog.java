@@ -5,6 +5,7 @@ import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.removal.Occupant;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.recovery.LastStop;

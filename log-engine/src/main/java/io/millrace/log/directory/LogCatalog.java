@@ -9,6 +9,7 @@ import io.millrace.log.LogStorageException;
 import io.millrace.log.SetAsideLog.Expiry;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.LogRecovery;
@@ -16,6 +17,13 @@ import io.millrace.log.partition.LogState;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.removal.FileShrinker;
+import io.millrace.log.removal.InterruptedCopy;
+import io.millrace.log.removal.LogEraser;
+import io.millrace.log.removal.Occupant;
+import io.millrace.log.removal.SetAsideDirectory;
+import io.millrace.log.removal.SetAsideLogs;
+import io.millrace.log.removal.SetAsideNote;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
@@ -54,9 +62,6 @@ import org.slf4j.LoggerFactory;
 final class LogCatalog {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogCatalog.class);
-
-  /** A file in the directory of a copy. It tells the next start of an {@link InterruptedCopy}. */
-  static final String COPY = ".millrace-unfinished-copy";
 
   private final ConcurrentHashMap<String, SegmentedLog> logs = new ConcurrentHashMap<>();
 
@@ -212,7 +217,7 @@ final class LogCatalog {
   }
 
   static boolean isCopy(LogStorage storage, String name) throws IOException {
-    return storage.exists(AtomicFile.join(name, COPY));
+    return storage.exists(AtomicFile.join(name, InterruptedCopy.MARK_FILE));
   }
 
   /** Takes a copy into service as a log. */
@@ -220,7 +225,7 @@ final class LogCatalog {
     String name = copy.directory();
     try {
       PartitionMetadata.force(storage, name); // a copy without records may not be flushed yet
-      storage.delete(AtomicFile.join(name, COPY));
+      storage.delete(AtomicFile.join(name, InterruptedCopy.MARK_FILE));
       storage.syncDirectory(name);
       storage.syncDirectory("");
       admit(copy); // the original stays until this has succeeded
@@ -264,7 +269,7 @@ final class LogCatalog {
       checkpointer.forget(name);
       storage.createDirectory(name);
       if (copyMark != null) {
-        AtomicFile.write(storage, name, COPY, copyMark);
+        AtomicFile.write(storage, name, InterruptedCopy.MARK_FILE, copyMark);
       }
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);
@@ -310,7 +315,7 @@ final class LogCatalog {
         setAsideLogs.add(name, OffsetsCheckpoint.Entry.unknown(other), Reason.UNKNOWN, null);
         return;
       }
-      String aside = DirectoryOpener.setAsideName(storage, inTheWayOf);
+      String aside = SetAsideDirectory.unusedName(storage, inTheWayOf);
       LOG.warn(
           "setting aside the files at the path of a replica's log partition={} path={} to={}",
           inTheWayOf,

@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.LogCheckpoints;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.FreeSpace;

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.journal.Journal;
 import java.util.ArrayList;
 import java.util.List;

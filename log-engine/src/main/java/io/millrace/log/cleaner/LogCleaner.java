@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.cleaner;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerConfig;
@@ -21,7 +22,8 @@ import java.util.function.Supplier;
  * cleans it, and looks again. Work on the log's state is handed to the append loop, which never
  * blocks for the cleaner.
  */
-final class LogCleaner {
+@Internal
+public final class LogCleaner {
 
   private static final long RETRY_NANOS = 1_000_000;
 
@@ -42,7 +44,7 @@ final class LogCleaner {
   final Supplier<Collection<SegmentedLog>> logs;
   private volatile boolean stopped;
 
-  LogCleaner(
+  public LogCleaner(
       List<EventLoop> cleanerLoops,
       EventLoop appendLoop,
       CleanerConfig config,
@@ -60,7 +62,7 @@ final class LogCleaner {
     this.activeThreads = config.activeThreads();
   }
 
-  void start() {
+  public void start() {
     addWorkers();
   }
 
@@ -85,14 +87,14 @@ final class LogCleaner {
   }
 
   /** Prevents further steps. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
   /**
    * Stops, and runs a task on the append loop once no cleaner loop is working on this directory.
    */
-  void stopThen(Runnable task) {
+  public void stopThen(Runnable task) {
     stop();
     AtomicInteger left = new AtomicInteger(workers.size());
     if (workers.isEmpty()) {
@@ -156,7 +158,7 @@ final class LogCleaner {
     return Math.min(MAX_PAUSE_NANOS, backoff - waitedNanos);
   }
 
-  CleanerStats stats() {
+  public CleanerStats stats() {
     CleanerStats sum = CleanerStats.NONE;
     for (CleanerWorker worker : workers) {
       sum = sum.with(worker.stats());

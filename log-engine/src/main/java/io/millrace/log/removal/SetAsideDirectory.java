@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogRecovery;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param note made up from the name of the directory if the file is missing or damaged
  */
-record SetAsideDirectory(String directory, SetAsideNote note) {
+@Internal
+public record SetAsideDirectory(String directory, SetAsideNote note) {
   private static final String ID = "([\\w-]{21}[AQgw])";
   private static final Pattern DELETED =
       Pattern.compile("deleted\\." + ID + "\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)-delete");
@@ -36,8 +38,8 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
   private static final String KEEPS_ID = ".1";
 
   /** A partition without its topic's name, which can change at an undelete. */
-  record Key(Uuid topicId, int partition) {
-    static Key of(TopicPartitionId id) {
+  public record Key(Uuid topicId, int partition) {
+    public static Key of(TopicPartitionId id) {
       return new Key(id.topicId(), id.partition());
     }
   }
@@ -63,6 +65,19 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
    */
   static String nameOfUnknown(TopicPartitionId id) {
     return "stray." + id.topicId() + "." + id.partition() + KEEPS_ID + "-stray";
+  }
+
+  /**
+   * An unused name for files that occupy the path of a replica's log; never a valid partition
+   * directory name.
+   */
+  public static String unusedName(LogStorage storage, TopicPartitionId id) throws IOException {
+    String base = "stray." + id.topicId() + "." + id.partition();
+    String name = base + "-stray";
+    for (int i = 2; storage.exists(name); i++) {
+      name = base + "." + i + "-stray";
+    }
+    return name;
   }
 
   /** The checkpoint entry in the name of a deleted topic's log; null for any other name. */
@@ -132,7 +147,7 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
   }
 
   /** The id under which the log is listed. */
-  TopicPartitionId id() {
+  public TopicPartitionId id() {
     TopicPartitionId real = note.known().id();
     return new TopicPartitionId(note.listedAs(), real.topic(), real.partition());
   }
@@ -142,7 +157,7 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
     return !real.equals(unnamed(real.topicId(), real.partition()));
   }
 
-  Reason reason() {
+  public Reason reason() {
     if (parse(directory) != null) {
       return Reason.DELETED;
     }
@@ -151,7 +166,7 @@ record SetAsideDirectory(String directory, SetAsideNote note) {
     return keepsId ? Reason.UNKNOWN : Reason.SUPERSEDED;
   }
 
-  OffsetsCheckpoint.Entry entry(TopicPartitionId id) {
+  public OffsetsCheckpoint.Entry entry(TopicPartitionId id) {
     OffsetsCheckpoint.Entry known = note.known();
     return new OffsetsCheckpoint.Entry(
         id, known.recoveryPoint(), known.highWatermark(), known.logStart(), known.cleanedTo(), -1);

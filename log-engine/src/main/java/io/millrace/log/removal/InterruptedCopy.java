@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.log.SetAsideLog.Expiry;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
@@ -20,17 +21,21 @@ import java.util.concurrent.CompletableFuture;
  * What a start finds of an unfinished move between directories. The copy is not continued, but it
  * is set aside as a precaution, because the same accident may have destroyed the original.
  */
-record InterruptedCopy(LogStorage storage, String directory) {
+@Internal
+public record InterruptedCopy(LogStorage storage, String directory) {
+
+  /** A file in the directory of a copy. It tells the next start that the copy is unfinished. */
+  public static final String MARK_FILE = ".millrace-unfinished-copy";
 
   private record End(long offset, int epoch) {}
 
   /** The content of the file that marks a directory as a copy. Release 1.3.0 leaves it empty. */
-  static byte[] markOf(int inSyncEpoch) {
+  public static byte[] markOf(int inSyncEpoch) {
     return Integer.toString(inSyncEpoch).getBytes(StandardCharsets.US_ASCII);
   }
 
   private int inSyncEpoch() throws IOException {
-    byte[] mark = AtomicFile.read(storage, AtomicFile.join(directory, LogCatalog.COPY));
+    byte[] mark = AtomicFile.read(storage, AtomicFile.join(directory, MARK_FILE));
     try {
       return mark == null ? -1 : Integer.parseInt(new String(mark, StandardCharsets.US_ASCII));
     } catch (NumberFormatException e) {
@@ -39,7 +44,7 @@ record InterruptedCopy(LogStorage storage, String directory) {
   }
 
   /** Returns false if the copy has no records, or if only its removal can make room. */
-  boolean setAside(SetAsideLogs setAside) throws IOException {
+  public boolean setAside(SetAsideLogs setAside) throws IOException {
     TopicPartitionId id = PartitionMetadata.read(storage, directory);
     List<Long> bases =
         storage.list(directory).stream()

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.log.SetAsideLog.Expiry;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -22,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param known the log's checkpoint entry, with its real topic
  * @param expiry null if the log stays until someone purges it. Release 1.3.0 ignores this field
  */
-record SetAsideNote(
+@Internal
+public record SetAsideNote(
     Uuid listedAs,
     OffsetsCheckpoint.Entry known,
     long endOffset,
     long sinceMs,
     @Nullable Expiry expiry) {
-  static final String FILE = "set-aside";
+  public static final String FILE = "set-aside";
 
   SetAsideNote(Uuid listedAs, OffsetsCheckpoint.Entry known, long endOffset, long sinceMs) {
     this(listedAs, known, endOffset, sinceMs, null);

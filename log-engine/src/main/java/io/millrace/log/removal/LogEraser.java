@@ -1,21 +1,34 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Removes the directories of whole logs. Any thread; the files go on the flush loop. */
-final class LogEraser {
+@Internal
+public final class LogEraser {
   private static final Logger LOG = LoggerFactory.getLogger(LogEraser.class);
+
+  private static final String DELETED_PREFIX = "deleted.";
+  private static final String DELETED_SUFFIX = "-delete";
+
+  /**
+   * Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log.
+   */
+  private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
   /** How many logs have given up each directory name, but may still have open files. */
   private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
@@ -27,7 +40,7 @@ final class LogEraser {
   private final FlushLoopWork disk;
   private final FileShrinker shrinker;
 
-  LogEraser(
+  public LogEraser(
       LogStorage storage,
       Clock clock,
       EventLoop appendLoop,
@@ -43,18 +56,40 @@ final class LogEraser {
   }
 
   /**
+   * The name of a deleted log until its files are removed; never a valid partition directory name.
+   */
+  public static String deletedName(TopicPartitionId id) {
+    return DELETED_PREFIX + id.topicId() + "." + id.partition() + DELETED_SUFFIX;
+  }
+
+  /**
+   * A name that makes the next start remove a directory. It has a made-up topic id, because the
+   * real id would tell that start that the replica's log was erased.
+   *
+   * @param origin tells directories apart that get their names at the same moment
+   */
+  static String unrelatedDeletedName(TopicPartitionId id, String origin, Clock clock) {
+    Uuid unused = SetAsideDirectory.derivedId(origin + " " + clock.monotonicNanos());
+    return deletedName(new TopicPartitionId(unused, id.topic(), id.partition()));
+  }
+
+  public static boolean isDeletedName(String name) {
+    return DELETED_NAME.matcher(name).matches();
+  }
+
+  /**
    * Whether another log had this directory name until recently. A new log then flushes its own
    * files first, which also makes the rename of the other durable.
    */
-  boolean isLeaving(String name) {
+  public boolean isLeaving(String name) {
     return leaving.containsKey(name);
   }
 
-  void beginLeaving(String name) {
+  public void beginLeaving(String name) {
     leaving.merge(name, 1, Integer::sum);
   }
 
-  void endLeaving(String name) {
+  public void endLeaving(String name) {
     leaving.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
@@ -63,7 +98,7 @@ final class LogEraser {
    *
    * @return completes when the rename is durable
    */
-  CompletableFuture<Void> erase(SegmentedLog log, long delayMs) {
+  public CompletableFuture<Void> erase(SegmentedLog log, long delayMs) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     log.retire("log " + log.id() + " was deleted", true);
     beginLeaving(log.directory());
@@ -81,8 +116,7 @@ final class LogEraser {
     }
     long bytes = log.sizeInBytes();
     host.space().addErasing(bytes);
-    LOG.info(
-        "deleting log partition={} path={}", log.id(), path(DirectoryOpener.deletedName(log.id())));
+    LOG.info("deleting log partition={} path={}", log.id(), path(deletedName(log.id())));
     appendLoop.execute(
         () -> {
           log.endWrites(); // a power cut can still bring the directory back
@@ -98,7 +132,7 @@ final class LogEraser {
    *
    * @param hasItsName false if an open log has taken the directory name
    */
-  CompletableFuture<Void> eraseUnopened(TopicPartitionId id, boolean hasItsName) {
+  public CompletableFuture<Void> eraseUnopened(TopicPartitionId id, boolean hasItsName) {
     String name = id.directoryName();
     beginLeaving(name);
     try {
@@ -125,15 +159,15 @@ final class LogEraser {
    * Call when a replica gets a new log. A start takes the renamed directory of the earlier log as
    * proof that the replica was erased, so that directory would hide a loss of the new log.
    */
-  void disownEarlierLog(TopicPartitionId id, long readersDelayMs) {
+  public void disownEarlierLog(TopicPartitionId id, long readersDelayMs) {
     if (!isLeaving(id.directoryName())) {
       return;
     }
-    String earlier = DirectoryOpener.deletedName(id);
+    String earlier = deletedName(id);
     disk.run(
         () -> {
           if (storage.exists(earlier)) {
-            String directory = DirectoryOpener.unrelatedDeletedName(id, earlier, clock);
+            String directory = unrelatedDeletedName(id, earlier, clock);
             storage.rename(earlier, directory);
             disk.runLater(() -> shrinkAndDelete(directory), readersDelayMs);
           }
@@ -154,8 +188,8 @@ final class LogEraser {
   }
 
   private void rename(TopicPartitionId id) throws IOException {
-    storage.delete(DirectoryOpener.deletedName(id));
-    storage.rename(id.directoryName(), DirectoryOpener.deletedName(id));
+    storage.delete(deletedName(id));
+    storage.rename(id.directoryName(), deletedName(id));
   }
 
   private void closeAndRemove(SegmentedLog log, long bytes) throws IOException {
@@ -164,8 +198,7 @@ final class LogEraser {
     if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
       removeCounted(id, bytes);
     } else {
-      shrinker.shrinkLog(
-          DirectoryOpener.deletedName(id), () -> disk.run(() -> removeCounted(id, bytes)));
+      shrinker.shrinkLog(deletedName(id), () -> disk.run(() -> removeCounted(id, bytes)));
     }
   }
 
@@ -175,7 +208,7 @@ final class LogEraser {
   }
 
   private void removeRenamed(TopicPartitionId id) throws IOException {
-    storage.deleteContents(DirectoryOpener.deletedName(id));
+    storage.deleteContents(deletedName(id));
     // This fails if the disk is full. The empty directory then keeps a replay from recreating the
     // log.
     host.journal().releaseCreation(id.directoryName());
@@ -184,7 +217,7 @@ final class LogEraser {
   }
 
   private void removeEmptied(TopicPartitionId id) throws IOException {
-    storage.delete(DirectoryOpener.deletedName(id));
+    storage.delete(deletedName(id));
     storage.syncDirectory("");
     endLeaving(id.directoryName());
   }

@@ -1,7 +1,7 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
-import static io.millrace.log.directory.FlushStrategy.LOW_LATENCY;
-import static io.millrace.log.directory.FlushStrategy.SAVE_BANDWIDTH;
+import static io.millrace.log.flush.FlushStrategy.LOW_LATENCY;
+import static io.millrace.log.flush.FlushStrategy.SAVE_BANDWIDTH;
 
 import io.millrace.log.DiskThroughput;
 

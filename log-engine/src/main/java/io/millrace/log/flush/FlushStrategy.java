@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
 /**
  * The ways to divide writes between the journal, which costs the bandwidth for a second copy, and

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.partition.SegmentedLog;
@@ -24,7 +25,8 @@ import java.util.function.Consumer;
  * so does the tail cache before it evicts them.
  */
 @ConfinedTo("the append loop, except for the large writes")
-final class WriteBehind {
+@Internal
+public final class WriteBehind {
 
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long DELAY_NANOS_PER_LOG = TimeUnit.MILLISECONDS.toNanos(2);
@@ -58,7 +60,7 @@ final class WriteBehind {
   /** Logs whose writes are due, and wait for the flush loop. They count as scheduled. */
   private final Set<SegmentedLog> backlog = new LinkedHashSet<>();
 
-  WriteBehind(
+  public WriteBehind(
       LogStorage storage,
       EventLoop appendLoop,
       EventLoop flushLoop,
@@ -72,7 +74,7 @@ final class WriteBehind {
   }
 
   /** Takes note that a log has new records. */
-  void add(SegmentedLog log) {
+  public void add(SegmentedLog log) {
     if (pendingBytes(log) >= LARGE_BYTES || hasPiece(log, PIECE_BYTES)) {
       writeOnFlushLoop(log);
     }
@@ -123,7 +125,7 @@ final class WriteBehind {
   }
 
   /** The bytes of all logs that wait for their write. */
-  long unwrittenBytes() {
+  public long unwrittenBytes() {
     return scheduled.stream().mapToLong(WriteBehind::pendingBytes).sum();
   }
 

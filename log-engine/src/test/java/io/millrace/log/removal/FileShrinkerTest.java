@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,13 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.DiskSpace;
 import io.millrace.log.LogRead;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Expiry;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.Segment;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * builds the other files.
  */
 @ConfinedTo("the flush loop")
-final class TailCopy {
+@Internal
+public final class TailCopy {
 
   private static final int STEP_BYTES = 1 << 20;
   private static final long SMALL_BYTES = 16 << 20;
@@ -53,7 +56,7 @@ final class TailCopy {
   private long segmentBase;
   private long segmentBytes;
 
-  TailCopy(
+  public TailCopy(
       SegmentedLog log,
       long from,
       @Nullable Expiry expiry,
@@ -72,11 +75,11 @@ final class TailCopy {
     this.setAside = setAside;
     this.next = Math.max(from, log.lostStartEnd());
     this.end = log.logEndOffset();
-    this.directory = DirectoryOpener.unrelatedDeletedName(log.id(), log.id().toString(), clock);
+    this.directory = LogEraser.unrelatedDeletedName(log.id(), log.id().toString(), clock);
   }
 
   /** Any thread. */
-  CompletableFuture<Void> start() {
+  public CompletableFuture<Void> start() {
     disk.run(this::step);
     return done;
   }

@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.storage.DiskWork;

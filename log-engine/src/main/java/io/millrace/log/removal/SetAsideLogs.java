@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.TaskFailures;
@@ -10,6 +11,7 @@ import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Expiry;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.flush.FlushLoopWork;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * The {@link SetAsideDirectory}s of a directory. Changed under the lock of the manager, or on the
  * flush loop; any thread reads.
  */
-final class SetAsideLogs {
+@Internal
+public final class SetAsideLogs {
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
   private static final CompletableFuture<Void> CLOSED = CompletableFuture.completedFuture(null);
 
@@ -84,7 +87,7 @@ final class SetAsideLogs {
   /** Gives the logs of one topic that are superseded in one run of the node the same new id. */
   private final long openedMs;
 
-  SetAsideLogs(LogStorage storage, Clock clock, FlushLoopWork disk, LogEraser eraser) {
+  public SetAsideLogs(LogStorage storage, Clock clock, FlushLoopWork disk, LogEraser eraser) {
     this.storage = storage;
     this.clock = clock;
     this.disk = disk;
@@ -93,7 +96,7 @@ final class SetAsideLogs {
   }
 
   /** Adds those that a start finds in the directory. */
-  void findAmong(List<String> names) {
+  public void findAmong(List<String> names) {
     for (String name : names) {
       try {
         SetAsideDirectory log = SetAsideDirectory.read(storage, name);
@@ -106,13 +109,14 @@ final class SetAsideLogs {
     }
   }
 
-  @Nullable SetAsideDirectory get(TopicPartitionId id) {
+  public @Nullable SetAsideDirectory get(TopicPartitionId id) {
     Entry entry = entries.get(SetAsideDirectory.Key.of(id));
     return entry == null ? null : entry.log;
   }
 
   /** As the other method, for a log without open files. */
-  void add(String directory, OffsetsCheckpoint.Entry known, Reason reason, @Nullable Expiry expiry)
+  public void add(
+      String directory, OffsetsCheckpoint.Entry known, Reason reason, @Nullable Expiry expiry)
       throws IOException {
     add(directory, known, known.recoveryPoint(), reason, expiry, CLOSED);
   }
@@ -123,7 +127,7 @@ final class SetAsideLogs {
    * @param expiry only for a superseded log
    * @param closed completes when its files are closed
    */
-  synchronized void add(
+  public synchronized void add(
       String directory,
       OffsetsCheckpoint.Entry known,
       long endOffset,
@@ -145,7 +149,7 @@ final class SetAsideLogs {
     } else {
       String name = SetAsideDirectory.nameOfUnknown(id);
       if (needsNewId || storage.exists(name)) {
-        name = DirectoryOpener.setAsideName(storage, id);
+        name = SetAsideDirectory.unusedName(storage, id);
       }
       log = new SetAsideDirectory(name, note);
       note.write(storage, directory, true);
@@ -175,12 +179,12 @@ final class SetAsideLogs {
   }
 
   /** Keeps the intact batches that a recovery of this log removes. */
-  LogRecovery.BeforeRemoval salvageOf(TopicPartitionId id) {
+  public LogRecovery.BeforeRemoval salvageOf(TopicPartitionId id) {
     return removal -> new Salvage(storage, this, clock, id, removal, true).run();
   }
 
   /** The batches of a log that stays until someone purges it must not expire either. */
-  LogRecovery.BeforeRemoval salvageOf(SetAsideDirectory log) {
+  public LogRecovery.BeforeRemoval salvageOf(SetAsideDirectory log) {
     boolean expires = log.reason() == Reason.DELETED || log.note().expiry() != null;
     return removal ->
         new Salvage(storage, this, clock, log.note().known().id(), removal, expires).run();
@@ -191,7 +195,7 @@ final class SetAsideLogs {
    * placeholder lacks the record that its name promises, so an undelete finds a damaged log instead
    * of starting at offset 0.
    */
-  void addPlaceholder(TopicPartitionId id) {
+  public void addPlaceholder(TopicPartitionId id) {
     var note = new SetAsideNote(id.topicId(), placeholderEntry(id), 0, clock.wallMillis());
     SetAsideDirectory log = SetAsideDirectory.ofDeletedTopic(note);
     try {
@@ -214,7 +218,7 @@ final class SetAsideLogs {
     return OffsetsCheckpoint.Entry.unknown(id).flushedTo(1);
   }
 
-  boolean hasPlaceholder(TopicPartitionId id) throws IOException {
+  public boolean hasPlaceholder(TopicPartitionId id) throws IOException {
     SetAsideDirectory log = get(id);
     return log != null
         && log.reason() == Reason.DELETED
@@ -223,7 +227,7 @@ final class SetAsideLogs {
   }
 
   /** Returns the placeholder that it has taken off the list, or null if the log has none. */
-  @Nullable SetAsideDirectory forgetPlaceholder(TopicPartitionId id) throws IOException {
+  public @Nullable SetAsideDirectory forgetPlaceholder(TopicPartitionId id) throws IOException {
     SetAsideDirectory log = get(id);
     if (log == null || !hasPlaceholder(id)) {
       return null;
@@ -265,13 +269,13 @@ final class SetAsideLogs {
   }
 
   /** Gives the directory the name of a log again, durably. */
-  void moveBack(SetAsideDirectory log, TopicPartitionId id) throws IOException {
+  public void moveBack(SetAsideDirectory log, TopicPartitionId id) throws IOException {
     if (log.reason() == Reason.SUPERSEDED) {
       // Before the rename: after a crash, the directory must not pass for a log of the former id.
       PartitionMetadata.replace(storage, log.directory(), id.topicId());
       // The note may only say that the log disagrees with its former leader. Reads find any damage.
       LogDamage.forget(storage, log.directory());
-      storage.delete(AtomicFile.join(log.directory(), LogCatalog.COPY));
+      storage.delete(AtomicFile.join(log.directory(), InterruptedCopy.MARK_FILE));
     }
     storage.rename(log.directory(), id.directoryName());
     remove(log);
@@ -283,7 +287,7 @@ final class SetAsideLogs {
   }
 
   /** Like {@link #giveNewId}, but a failure takes the directory offline. */
-  void supersede(TopicPartitionId id, @Nullable Expiry expiry) {
+  public void supersede(TopicPartitionId id, @Nullable Expiry expiry) {
     try {
       giveNewId(id, expiry);
     } catch (IOException e) {
@@ -296,7 +300,7 @@ final class SetAsideLogs {
    * Gives a set-aside log a new topic id, if the log is here. A superseded log needs another one
    * too, if its id was undeleted without it, as when a restored disk brings the log back.
    */
-  void giveNewId(TopicPartitionId id, @Nullable Expiry expiry) throws IOException {
+  public void giveNewId(TopicPartitionId id, @Nullable Expiry expiry) throws IOException {
     Entry entry = entries.get(SetAsideDirectory.Key.of(id));
     if (entry != null) {
       SetAsideNote note = entry.log.note();
@@ -312,7 +316,7 @@ final class SetAsideLogs {
   }
 
   /** Lets a log stay until someone purges it, if the log is here. */
-  synchronized void cancelExpiry(TopicPartitionId id) {
+  public synchronized void cancelExpiry(TopicPartitionId id) {
     Entry entry = entries.get(SetAsideDirectory.Key.of(id));
     if (entry == null) {
       return;
@@ -331,12 +335,12 @@ final class SetAsideLogs {
     return next;
   }
 
-  List<SetAsideDirectory> all() {
+  public List<SetAsideDirectory> all() {
     return entries.values().stream().map(entry -> entry.log).toList();
   }
 
   /** Blocks on the disk for each log that is listed for the first time. */
-  List<SetAsideLog> list(Predicate<Uuid> topics) {
+  public List<SetAsideLog> list(Predicate<Uuid> topics) {
     return entries.values().stream()
         .filter(entry -> topics.test(entry.log.id().topicId()))
         .map(this::describe)
@@ -344,7 +348,7 @@ final class SetAsideLogs {
   }
 
   /** As {@link #list}, for the logs that have an expiry. */
-  List<SetAsideLog> expiring() {
+  public List<SetAsideLog> expiring() {
     return entries.values().stream()
         .filter(entry -> entry.log.note().expiry() != null)
         .map(entry -> describe(withCheckedDate(entry)))
@@ -415,7 +419,8 @@ final class SetAsideLogs {
   }
 
   /** See {@link io.millrace.log.LogManager#keptEnds}. */
-  Map<TopicPartitionId, EpochEnd> ends(Predicate<SetAsideDirectory> wanted, HeapBudget producers) {
+  public Map<TopicPartitionId, EpochEnd> ends(
+      Predicate<SetAsideDirectory> wanted, HeapBudget producers) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Entry entry : entries.values()) {
       if (wanted.test(entry.log)) {
@@ -429,7 +434,7 @@ final class SetAsideLogs {
   }
 
   /** Reads the log unless it has been read before. Null if it cannot be read. */
-  @Nullable LogExtent extentOf(SetAsideDirectory log, HeapBudget producers) {
+  public @Nullable LogExtent extentOf(SetAsideDirectory log, HeapBudget producers) {
     Entry entry = entries.get(SetAsideDirectory.Key.of(log.id()));
     return entry == null ? null : extentOf(entry, producers);
   }
@@ -446,7 +451,8 @@ final class SetAsideLogs {
    * as the indexes reach or, if the log has lost its note, up to its last segment. Otherwise old
    * damage would pass for a torn write, and the recovery would cut off the log there.
    */
-  OffsetsCheckpoint.Entry entryOf(SetAsideDirectory log, TopicPartitionId id) throws IOException {
+  public OffsetsCheckpoint.Entry entryOf(SetAsideDirectory log, TopicPartitionId id)
+      throws IOException {
     boolean hasEntry = log.hasName() || log.reason() == Reason.DELETED;
     long flushedEnd =
         hasEntry
@@ -476,7 +482,7 @@ final class SetAsideLogs {
   }
 
   /** Removes the files of these topics in the background. A crash can bring a log back. */
-  void erasePurged(Predicate<Uuid> purged) {
+  public void erasePurged(Predicate<Uuid> purged) {
     for (Entry entry : entries.values()) {
       if (purged.test(entry.log.id().topicId())) {
         remove(entry.log);
@@ -489,13 +495,13 @@ final class SetAsideLogs {
    * As {@link #erasePurged}, for logs without a recorded purge. Their directories are renamed
    * first, or after a crash nothing would say that the remains can go.
    */
-  synchronized void erase(BiPredicate<Uuid, Integer> obsolete) {
+  public synchronized void erase(BiPredicate<Uuid, Integer> obsolete) {
     Map<Entry, String> renamed = new LinkedHashMap<>();
     try {
       for (Entry entry : List.copyOf(entries.values())) {
         SetAsideDirectory log = entry.log;
         if (obsolete.test(log.id().topicId(), log.id().partition())) {
-          String directory = DirectoryOpener.unrelatedDeletedName(log.id(), log.directory(), clock);
+          String directory = LogEraser.unrelatedDeletedName(log.id(), log.directory(), clock);
           storage.rename(log.directory(), directory);
           entries.remove(SetAsideDirectory.Key.of(log.id()));
           renamed.put(entry, directory);

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.cleaner;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.RateLimit;
 import io.millrace.log.CleanerConfig;
@@ -9,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The limits for all cleanings of a node: memory for keys, and bytes per second. Thread-safe,
  * without locks.
  */
-final class CleanerBudget {
+@Internal
+public final class CleanerBudget {
 
   private static final long MIN_MEMORY = 1024;
 
@@ -17,7 +19,7 @@ final class CleanerBudget {
   private final AtomicLong memoryUsed = new AtomicLong();
   final RateLimit rate;
 
-  CleanerBudget(CleanerConfig config, Clock clock) {
+  public CleanerBudget(CleanerConfig config, Clock clock) {
     this.config = config;
     this.rate = new RateLimit(config.ioMaxBytesPerSecond(), clock);
   }

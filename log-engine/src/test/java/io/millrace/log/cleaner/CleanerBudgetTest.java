@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.cleaner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

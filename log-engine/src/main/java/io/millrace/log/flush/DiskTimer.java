@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.storage.DiskWork;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * Runs a directory's disk work asynchronously on the flush loop, in submission order. If the work
  * fails, the append loop takes the directory out of service. Any thread.
  */
-final class FlushLoopWork {
+@Internal
+public final class FlushLoopWork {
 
   private static final Logger LOG = LoggerFactory.getLogger(FlushLoopWork.class);
 
@@ -33,18 +35,18 @@ final class FlushLoopWork {
 
   private final Set<DiskWork> delayed = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  FlushLoopWork(EventLoop appendLoop, EventLoop flushLoop, LogHost host) {
+  public FlushLoopWork(EventLoop appendLoop, EventLoop flushLoop, LogHost host) {
     this.appendLoop = appendLoop;
     this.flushLoop = flushLoop;
     this.host = host;
   }
 
-  void run(DiskWork work) {
+  public void run(DiskWork work) {
     runThen(work, () -> {});
   }
 
   /** Runs the work and, if it succeeds, then the task, both on the flush loop. */
-  void runThen(DiskWork work, Runnable then) {
+  public void runThen(DiskWork work, Runnable then) {
     flushLoop.execute(
         () -> {
           tasks.add(new Task(work, then));
@@ -77,13 +79,13 @@ final class FlushLoopWork {
   }
 
   /** Runs work that removes or closes files, once their readers have had their time. */
-  void runLater(DiskWork work, long delayMs) {
+  public void runLater(DiskWork work, long delayMs) {
     delayed.add(work);
     runOnce(work, delayMs);
   }
 
   /** Shortens the delays of {@link #runLater}, because the disk needs the space of those files. */
-  void hurry(long delayMs) {
+  public void hurry(long delayMs) {
     List.copyOf(delayed).forEach(work -> runOnce(work, delayMs));
   }
 
@@ -98,7 +100,7 @@ final class FlushLoopWork {
   }
 
   /** Takes the directory out of service, from a thread other than the append loop. */
-  void failed(IOException cause) {
+  public void failed(IOException cause) {
     appendLoop.execute(() -> host.failed(cause));
   }
 }

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.flush;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.DeferredWakeUps;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * dropped the pages and report success the next time.
  */
 @ConfinedTo("the append loop, except for the passes themselves")
-final class FlushStage {
+@Internal
+public final class FlushStage {
 
   private static final Logger LOG = LoggerFactory.getLogger(FlushStage.class);
 
@@ -99,7 +101,7 @@ final class FlushStage {
   /** A moving average. One pass at a time writes it. */
   private volatile long journalFlushNanos;
 
-  FlushStage(
+  public FlushStage(
       LogDirectory directory,
       Journal journal,
       JournalConfig config,
@@ -128,7 +130,7 @@ final class FlushStage {
     return new FlushPass.Worker(loop, timer.newFlushes());
   }
 
-  void add(SegmentedLog log) {
+  public void add(SegmentedLog log) {
     dirty.add(log);
   }
 
@@ -136,7 +138,7 @@ final class FlushStage {
    * Starts to flush all pending logs. Nothing begins during a pass of the journal, which is short,
    * so that its logs cannot also get into a pass of files.
    */
-  void start() {
+  public void start() {
     if (journalBusy || stopped) {
       return;
     }
@@ -312,23 +314,23 @@ final class FlushStage {
   }
 
   /** Runs a task once everything added until then was flushed; never after a failure. */
-  void whenIdle(Runnable task) {
+  public void whenIdle(Runnable task) {
     waitingForIdle.add(task);
     start();
   }
 
   /** Samples the disk's delay. Any thread, but only one at a time. */
-  DiskDelay sampleDelay() {
+  public DiskDelay sampleDelay() {
     return timer.sample(storage.describe());
   }
 
   /** Prevents further passes. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
   /** Whether no flush loop is still running a pass. Any thread. */
-  boolean isQuiet() {
+  public boolean isQuiet() {
     return passesOnDisk.get() == 0;
   }
 

@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.log.partition.FlushUnit;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.PartitionMetadata;
@@ -16,7 +17,8 @@ import java.util.regex.Pattern;
  * has a {@link PartitionMetadata#FILE}, which is written first, and no other files than those of a
  * log. Anything else is never removed.
  */
-enum Occupant {
+@Internal
+public enum Occupant {
   /** The name is free. */
   NOBODY,
 
@@ -35,7 +37,7 @@ enum Occupant {
   /** Twenty digits, and suffixes of {@link io.millrace.log.segment.SegmentFiles}, one or two. */
   private static final Pattern SEGMENT_FILE = Pattern.compile("\\d{20}(\\.[a-z]+){1,3}");
 
-  static Occupant of(LogStorage storage, String name) throws IOException {
+  public static Occupant of(LogStorage storage, String name) throws IOException {
     if (!storage.exists(name)) {
       return NOBODY;
     }
@@ -52,7 +54,7 @@ enum Occupant {
     return files.contains(PartitionMetadata.FILE) ? LOG : UNMARKED;
   }
 
-  boolean hasOnlyLogFiles() {
+  public boolean hasOnlyLogFiles() {
     return this == LOG || this == UNMARKED;
   }
 

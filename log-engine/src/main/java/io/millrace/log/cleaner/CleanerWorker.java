@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.cleaner;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.RateLimit;

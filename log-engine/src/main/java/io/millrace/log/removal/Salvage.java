@@ -1,4 +1,4 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.log.SetAsideLog;
@@ -51,7 +51,7 @@ final class Salvage {
     this.id = id;
     this.removal = removal;
     this.expires = expires;
-    this.directory = DirectoryOpener.unrelatedDeletedName(id, removal.segments().get(0), clock);
+    this.directory = LogEraser.unrelatedDeletedName(id, removal.segments().get(0), clock);
   }
 
   /** An ordinary torn write has no intact batch, and leaves nothing behind. */

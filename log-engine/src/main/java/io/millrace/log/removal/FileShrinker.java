@@ -1,5 +1,6 @@
-package io.millrace.log.directory;
+package io.millrace.log.removal;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * out of its log is durable, so a crash cannot bring it back with records missing.
  */
 @ConfinedTo("the first flush loop")
-final class FileShrinker {
+@Internal
+public final class FileShrinker {
 
   private static final Logger LOG = LoggerFactory.getLogger(FileShrinker.class);
 
@@ -32,7 +34,7 @@ final class FileShrinker {
    * Files end at multiples of this. Elsewhere, the kernel could zero a part of a page that is still
    * being sent to a client.
    */
-  static final int STEP_BYTES = 4 << 20;
+  public static final int STEP_BYTES = 4 << 20;
 
   private static final int PAUSE_FACTOR = 3;
 
@@ -48,7 +50,7 @@ final class FileShrinker {
   private final Consumer<IOException> failure;
   private final ArrayDeque<Job> jobs = new ArrayDeque<>();
 
-  FileShrinker(
+  public FileShrinker(
       LogStorage storage,
       EventLoop loop,
       Clock clock,
@@ -66,7 +68,7 @@ final class FileShrinker {
    *
    * @param renamedIn the directory in which the files, or their own directory, were renamed
    */
-  void shrink(String renamedIn, List<String> files, Runnable then) {
+  public void shrink(String renamedIn, List<String> files, Runnable then) {
     jobs.add(new Job(renamedIn, new ArrayDeque<>(files), then));
     if (jobs.size() == 1) {
       loop.schedule(this::step, 0);
