@@ -191,14 +191,36 @@ class SetAsideLogTest {
   }
 
   @Test
-  void supersededLog_isNotReportedAsMissingAfterACrash() {
+  void supersededLog_isNotReportedAsMissingAfterACrash() throws IOException {
     LogFixture fixture = written();
     supersede(fixture);
+    assertThat(setAsideDirectories(fixture)).isEmpty();
 
     fixture.disk.crash();
     fixture.reopenDirectory();
 
     assertThat(fixture.manager.damagedLogs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void supersededLog_isNotReportedAsMissing_whileTheCheckpointStillNamesIt(boolean wasUnknown)
+      throws IOException {
+    LogFixture fixture = written();
+    fixture.log.takeOutOfService("superseded");
+    fixture.run();
+    if (wasUnknown) {
+      fixture.manager.setAsideAsUnknown(ID);
+    }
+    fixture.manager.setAside(ID);
+
+    fixture.manager.abandon();
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
+    assertThat(fixture.manager.setAsideLogs(topic -> true)).hasSize(1);
+    assertThat(setAsideDirectories(fixture)).isEmpty();
   }
 
   /** The replica has moved away and back, and the broker dies before the old files are gone. */

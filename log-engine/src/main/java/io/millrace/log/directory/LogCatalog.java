@@ -604,8 +604,11 @@ final class LogCatalog {
   void setAsideDuplicate(SegmentedLog log) throws IOException {
     logs.remove(log.directory(), log);
     log.closeFiles();
+    eraser.markAsGone(log.id());
     setAsideLogs.add(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED, null);
-    checkpointer.write(checkpointer.gather(logs(), copies())); // or the log would count as lost
+    checkpointer.write(checkpointer.gather(logs(), copies()));
+    storage.delete(LogEraser.deletedName(log.id()));
+    storage.syncDirectory("");
   }
 
   /**
@@ -629,6 +632,9 @@ final class LogCatalog {
     log.retire("log " + log.id() + " was deleted", true);
     CompletableFuture<Void> closed = new CompletableFuture<>();
     try {
+      if (reason == Reason.SUPERSEDED) {
+        eraser.markAsGone(log.id());
+      }
       setAsideLogs.add(name, log.lastCheckpointEntry(), log.logEndOffset(), reason, expiry, closed);
     } catch (IOException e) {
       disk.failed(e);
@@ -639,6 +645,9 @@ final class LogCatalog {
     appendLoop.execute(log::dropTail);
     // Once the set-aside log is erased, its entry in an old checkpoint would look like a lost log.
     appendLoop.execute(() -> host.checkpointSoon(() -> {}));
+    if (reason == Reason.SUPERSEDED) {
+      eraser.unmarkAfterCheckpoint(log.id());
+    }
     disk.runLater(
         () -> {
           log.closeFiles();
@@ -666,6 +675,9 @@ final class LogCatalog {
         storage.createDirectory(name); // or an undelete would start a missing log at offset 0
       }
       if (logs.get(name) == null && storage.exists(name)) {
+        if (reason == Reason.SUPERSEDED) {
+          eraser.markAsGone(known.id());
+        }
         setAsideLogs.add(name, known, reason, expiry);
       }
     } catch (IOException e) { // not a disk failure: the log was already unreadable
@@ -674,6 +686,9 @@ final class LogCatalog {
     checkpointer.forget(name);
     eraser.beginLeaving(name);
     appendLoop.execute(() -> host.checkpointSoon(() -> disk.run(() -> eraser.endLeaving(name))));
+    if (reason == Reason.SUPERSEDED) {
+      eraser.unmarkAfterCheckpoint(known.id());
+    }
   }
 
   /** Takes a set-aside log into service again. It is recovered as after a kill. */

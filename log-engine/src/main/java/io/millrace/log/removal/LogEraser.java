@@ -156,6 +156,20 @@ public final class LogEraser {
   }
 
   /**
+   * Call before a log gets a new topic id. While a checkpoint names the log under its former id, a
+   * start would take it for a lost log. So it leaves the same empty directory as an erased log.
+   */
+  public void markAsGone(TopicPartitionId id) throws IOException {
+    storage.createDirectory(deletedName(id));
+  }
+
+  /** Call when the log of {@link #markAsGone} is no longer part of new checkpoints. */
+  public void unmarkAfterCheckpoint(TopicPartitionId id) {
+    beginLeaving(id.directoryName());
+    removeAfterCheckpoint(id);
+  }
+
+  /**
    * Call when a replica gets a new log. A start takes the renamed directory of the earlier log as
    * proof that the replica was erased, so that directory would hide a loss of the new log.
    */
@@ -212,7 +226,11 @@ public final class LogEraser {
     // This fails if the disk is full. The empty directory then keeps a replay from recreating the
     // log.
     host.journal().releaseCreation(id.directoryName());
-    // While a checkpoint names the log, only the empty directory shows that the log was not lost.
+    removeAfterCheckpoint(id);
+  }
+
+  /** While a checkpoint names the log, only the empty directory shows that it was not lost. */
+  private void removeAfterCheckpoint(TopicPartitionId id) {
     appendLoop.execute(() -> host.checkpointSoon(() -> disk.run(() -> removeEmptied(id))));
   }
 

@@ -289,7 +289,15 @@ public final class SetAsideLogs {
   /** Like {@link #giveNewId}, but a failure takes the directory offline. */
   public void supersede(TopicPartitionId id, @Nullable Expiry expiry) {
     try {
+      // A full disk may have had no checkpoint since the log gave up its name.
+      boolean mayLookLost = get(id) != null && !storage.exists(id.directoryName());
+      if (mayLookLost) {
+        eraser.markAsGone(id);
+      }
       giveNewId(id, expiry);
+      if (mayLookLost) {
+        eraser.unmarkAfterCheckpoint(id);
+      }
     } catch (IOException e) {
       disk.failed(e);
       throw new LogStorageException("cannot set log " + id + " aside: " + e.getMessage(), e);
