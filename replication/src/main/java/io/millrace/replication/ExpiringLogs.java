@@ -13,6 +13,8 @@ import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.replication.erasure.ErasureGate;
+import io.millrace.replication.erasure.ExpiryRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,8 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.replication.leader.HighWatermarkRule;
 import io.millrace.replication.leader.ReplicaProgress;
+import io.millrace.replication.leader.TrafficMeter;
+import io.millrace.replication.leader.TruncationGuard;
 import io.millrace.replication.tier.PartitionTier;
 import java.util.ArrayList;
 import java.util.Collection;

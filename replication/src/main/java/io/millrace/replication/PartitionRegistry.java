@@ -26,6 +26,7 @@ import io.millrace.replication.ReplicaState.Damaged;
 import io.millrace.replication.ReplicaState.Moved;
 import io.millrace.replication.ReplicaState.Open;
 import io.millrace.replication.ReplicaState.Unopened;
+import io.millrace.replication.erasure.ErasureGate;
 import io.millrace.replication.follower.FetchTarget;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -17,6 +17,7 @@ import io.millrace.recovery.ReplicaRule.Assignment;
 import io.millrace.recovery.ReplicaRule.Log;
 import io.millrace.replication.ReplicaState.Closing;
 import io.millrace.replication.ReplicaState.Moved;
+import io.millrace.replication.erasure.ErasureGate;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -15,6 +15,7 @@ import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.replication.erasure.ErasureGate;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -44,6 +44,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.replication.erasure.ErasureGate;
 import io.millrace.replication.follower.LeaderEndpoint;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

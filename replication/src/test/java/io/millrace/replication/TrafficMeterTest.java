@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.replication.leader.TrafficMeter;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.storage.LogStorage;
-import io.millrace.replication.ErasureGate;
+import io.millrace.replication.erasure.ErasureGate;
 import io.millrace.store.ObjectStore;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.protocol.Uuid;
-import io.millrace.replication.ErasureGate;
+import io.millrace.replication.erasure.ErasureGate;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.store.ObjectStore;
 import java.io.IOException;

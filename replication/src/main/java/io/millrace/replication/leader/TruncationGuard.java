@@ -1,8 +1,7 @@
-package io.millrace.replication;
+package io.millrace.replication.leader;
 
+import io.millrace.api.Internal;
 import io.millrace.log.PartitionLog;
-import io.millrace.replication.leader.HighWatermarkRule;
-import io.millrace.replication.leader.ReplicaProgress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -12,7 +11,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a leader that lacks committed records, as after a restore from a snapshot, from making its
  * followers delete them. See docs/design/replication.md. Any thread.
  */
-final class TruncationGuard {
+@Internal
+public final class TruncationGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TruncationGuard.class);
 
   private final PartitionLog log;
@@ -23,7 +23,7 @@ final class TruncationGuard {
   /**
    * @param isClosed whether the leader's role has ended; asked on the append loop
    */
-  TruncationGuard(PartitionLog log, long epochStartOffset, BooleanSupplier isClosed) {
+  public TruncationGuard(PartitionLog log, long epochStartOffset, BooleanSupplier isClosed) {
     this.log = log;
     this.epochStartOffset = epochStartOffset;
     this.isClosed = isClosed;
@@ -33,7 +33,8 @@ final class TruncationGuard {
    * @param committedEnd the follower's records before this offset were committed
    * @param electable the other replicas that a clean election can choose
    */
-  boolean allows(ReplicaProgress follower, long committedEnd, List<ReplicaProgress> electable) {
+  public boolean allows(
+      ReplicaProgress follower, long committedEnd, List<ReplicaProgress> electable) {
     if (committedEnd <= epochStartOffset
         || hasMatched(follower)
         || !log.config().flushBeforeAck()) {

@@ -1,12 +1,11 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.log.DiskMeter;
 import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
-import io.millrace.replication.MovePace.Speed;
-import io.millrace.replication.follower.CopyLimit;
+import io.millrace.replication.follower.MovePace.Speed;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.PriorityQueue;

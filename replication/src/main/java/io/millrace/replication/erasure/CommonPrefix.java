@@ -1,5 +1,6 @@
-package io.millrace.replication;
+package io.millrace.replication.erasure;
 
+import io.millrace.api.Internal;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +14,15 @@ import java.util.function.IntFunction;
  * @param deletedBefore the start of the other copy if it has no record as old as the log's, because
  *     of retention or a deletion; otherwise 0
  */
-record CommonPrefix(long end, long deletedBefore) {
+@Internal
+public record CommonPrefix(long end, long deletedBefore) {
 
   /**
    * @param log must not change meanwhile
    * @param other answers with the newest epoch up to the given one of which the other copy has
    *     records, and the end of those records. If there is none, with epoch -1 and the copy's start
    */
-  static CompletableFuture<CommonPrefix> find(
+  public static CompletableFuture<CommonPrefix> find(
       PartitionLog log, IntFunction<CompletableFuture<EpochEnd>> other) {
     return before(log.logEndOffset(), log, other);
   }
@@ -47,7 +49,7 @@ record CommonPrefix(long end, long deletedBefore) {
   }
 
   /** The first offset that is neither in the other copy nor was deleted there. */
-  long firstUnaccounted() {
+  public long firstUnaccounted() {
     return Math.max(end, deletedBefore);
   }
 }

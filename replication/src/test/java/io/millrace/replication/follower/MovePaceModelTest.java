@@ -1,11 +1,11 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.replication.MovePace.Speed;
-import io.millrace.replication.SharedDiskModel.Disk;
-import io.millrace.replication.SharedDiskModel.Load;
-import io.millrace.replication.SharedDiskModel.Result;
+import io.millrace.replication.follower.MovePace.Speed;
+import io.millrace.replication.follower.SharedDiskModel.Disk;
+import io.millrace.replication.follower.SharedDiskModel.Load;
+import io.millrace.replication.follower.SharedDiskModel.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

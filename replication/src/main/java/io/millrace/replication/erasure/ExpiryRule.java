@@ -1,5 +1,6 @@
-package io.millrace.replication;
+package io.millrace.replication.erasure;
 
+import io.millrace.api.Internal;
 import io.millrace.log.LogConfig;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.SetAsideLog.Expiry;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * expire quietly. If anything suggests that they were committed, they stay until an operator purges
  * them, and the broker reports them. Pure.
  */
-final class ExpiryRule {
+@Internal
+public final class ExpiryRule {
 
   static final long LONGEST_MS = TimeUnit.DAYS.toMillis(1);
 
@@ -35,7 +37,7 @@ final class ExpiryRule {
    * @param lastEpoch the leader epoch of the last record; -1 if that is not known
    * @return null if the records must stay until someone purges them
    */
-  static @Nullable Expiry expiryOf(Uuid topicId, int lastEpoch, PartitionImage state) {
+  public static @Nullable Expiry expiryOf(Uuid topicId, int lastEpoch, PartitionImage state) {
     int epoch = Math.max(0, lastEpoch);
     return epoch >= state.loss().lastUncleanEpoch() && epoch <= state.leaderEpoch()
         ? new Expiry(topicId, epoch)
@@ -43,7 +45,7 @@ final class ExpiryRule {
   }
 
   /** A copy stays no longer than the topic's own deadlines for deleting a record. */
-  static long expiresAtMs(SetAsideLog log, LogConfig topic) {
+  public static long expiresAtMs(SetAsideLog log, LogConfig topic) {
     long retentionMs =
         topic.delete() && topic.retentionMs() >= 0 ? topic.retentionMs() : LONGEST_MS;
     long compactionMs = topic.compaction().enabled() ? topic.compaction().maxLagMs() : LONGEST_MS;
@@ -57,7 +59,8 @@ final class ExpiryRule {
    *
    * @param spareBytes the free space above the reserve, with all these logs on the disk
    */
-  static List<SetAsideLog> overLimit(List<SetAsideLog> logs, long totalBytes, long spareBytes) {
+  public static List<SetAsideLog> overLimit(
+      List<SetAsideLog> logs, long totalBytes, long spareBytes) {
     List<SetAsideLog> ordered = new ArrayList<>(logs);
     ordered.sort(Comparator.comparingLong(SetAsideLog::sinceMs));
     int over = Math.max(0, ordered.size() - MAX_LOGS_PER_DIRECTORY);

@@ -1,11 +1,11 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.DiskMeter;
 import io.millrace.log.Headroom;
 import io.millrace.log.TopicPartitionId;
-import io.millrace.replication.follower.CopyLimit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * shorter.
  */
 @ConfinedTo("the fetcher's loop")
-final class MovePace implements CopyLimit {
+@Internal
+public final class MovePace implements CopyLimit {
 
   /** The largest fetch at step 0, and with a throttle. */
-  static final int MAX_BYTES_PER_FETCH = 1 << 20;
+  public static final int MAX_BYTES_PER_FETCH = 1 << 20;
 
   /** The buffer pool has chunks of 4 MiB. Each larger response would need newly zeroed memory. */
   static final int TOP_BYTES_PER_FETCH = 3_500 << 10;
@@ -42,7 +43,7 @@ final class MovePace implements CopyLimit {
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
   /** A faster copy delays producers more; see docs/design/pacing.md. */
-  enum Speed {
+  public enum Speed {
     /** At step 0, producers hardly notice the copy. */
     GENTLE(256 << 10, 3, 2),
 
@@ -91,7 +92,7 @@ final class MovePace implements CopyLimit {
    * @param meters gives the meter of a partition's disk; null if the partition has just left
    * @param leaders from how many leaders this broker copies moved partitions at this speed now
    */
-  MovePace(
+  public MovePace(
       Speed speed,
       CopyLimit throttle,
       Predicate<TopicPartitionId> isThrottled,

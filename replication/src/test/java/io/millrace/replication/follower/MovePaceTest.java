@@ -1,4 +1,4 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +8,7 @@ import io.millrace.log.DiskMeter.Work;
 import io.millrace.log.Headroom;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
-import io.millrace.replication.MovePace.Speed;
-import io.millrace.replication.follower.CopyLimit;
+import io.millrace.replication.follower.MovePace.Speed;
 import org.junit.jupiter.api.Test;
 
 class MovePaceTest {

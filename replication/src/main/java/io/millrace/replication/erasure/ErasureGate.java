@@ -1,4 +1,4 @@
-package io.millrace.replication;
+package io.millrace.replication.erasure;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.BrokenInvariantException;
@@ -44,7 +44,7 @@ public final class ErasureGate {
   }
 
   /** Erases the logs of purged topics that are out of service already. */
-  void eraseClosedLogs(LogManager logs) {
+  public void eraseClosedLogs(LogManager logs) {
     logs.eraseTopics(image.topics()::isPurged);
     eraseExpiredLogs(logs, logs.expiringLogs().stream().filter(this::isFromPurgedTopic).toList());
   }
@@ -55,7 +55,7 @@ public final class ErasureGate {
   }
 
   /** Erases logs that were set aside as a precaution. */
-  void eraseExpiredLogs(LogManager logs, List<SetAsideLog> expired) {
+  public void eraseExpiredLogs(LogManager logs, List<SetAsideLog> expired) {
     Map<Uuid, Set<Integer>> partitions = new HashMap<>();
     for (SetAsideLog log : expired) {
       if (log.expiry() == null) {
@@ -71,13 +71,13 @@ public final class ErasureGate {
   }
 
   /** Erases the log of a purged topic, which no replica uses any more. */
-  void erasePurgedLog(LogManager logs, TopicPartitionId id) {
+  public void erasePurgedLog(LogManager logs, TopicPartitionId id) {
     requirePurge(id.topicId());
     erase(logs, id);
   }
 
   /** Whether other brokers have a partition's committed records, and one of them leads it. */
-  boolean hasMoved(TopicPartitionId id, int broker) {
+  public boolean hasMoved(TopicPartitionId id, int broker) {
     PartitionImage state = image.topics().partition(id.topicId(), id.partition());
     return state != null
         && state.hasLeader()
@@ -86,9 +86,9 @@ public final class ErasureGate {
   }
 
   /**
-   * Erases this broker's log of a partition that {@link #hasMoved}, if {@link MovedLogs} agrees.
+   * Erases this broker's log of a partition that {@link #hasMoved}, if {@code MovedLogs} agrees.
    */
-  void eraseMovedLog(LogManager logs, TopicPartitionId id, int broker) {
+  public void eraseMovedLog(LogManager logs, TopicPartitionId id, int broker) {
     if (!hasMoved(id, broker)) {
       throw new BrokenInvariantException(id + " has not moved away from broker " + broker);
     }
@@ -99,7 +99,7 @@ public final class ErasureGate {
    * The expiry for a whole log that is set aside only as a precaution, with no sign that the leader
    * lacks its records.
    */
-  static @Nullable Expiry expiryOf(PartitionLog log, PartitionImage state) {
+  public static @Nullable Expiry expiryOf(PartitionLog log, PartitionImage state) {
     int lastEpoch = log.localTier().epochAt(log.logEndOffset() - 1);
     return ExpiryRule.expiryOf(log.id().topicId(), lastEpoch, state);
   }
@@ -108,18 +108,19 @@ public final class ErasureGate {
    * Whether the records that lie before the leader's log start were deleted on purpose. After an
    * unclean election, the leader may have skipped them because it had lost them.
    */
-  static boolean trustsLeadersStart(PartitionLog log, PartitionImage state) {
+  public static boolean trustsLeadersStart(PartitionLog log, PartitionImage state) {
     return expiryOf(log, state) != null;
   }
 
   /** Whether the log has records before the leader's start, which a loss may have moved there. */
-  static boolean mayHaveBeenSkipped(PartitionLog log, long leadersStart, PartitionImage state) {
+  public static boolean mayHaveBeenSkipped(
+      PartitionLog log, long leadersStart, PartitionImage state) {
     return log.logStartOffset() < Math.min(leadersStart, log.logEndOffset())
         && !trustsLeadersStart(log, state);
   }
 
   /** The expiry of the records from an offset on, which the leader lacks. */
-  static @Nullable Expiry expiryFrom(long offset, PartitionLog log, PartitionImage state) {
+  public static @Nullable Expiry expiryFrom(long offset, PartitionLog log, PartitionImage state) {
     boolean wereCommitted = Math.max(offset, log.logStartOffset()) < log.highWatermark();
     return wereCommitted ? null : expiryOf(log, state);
   }
@@ -129,7 +130,7 @@ public final class ErasureGate {
    *
    * @param isWanted false when the replica's role has ended
    */
-  static CompletableFuture<Void> permitTruncation(
+  public static CompletableFuture<Void> permitTruncation(
       PartitionLog log, long offset, PartitionImage state, BooleanSupplier isWanted) {
     long from = Math.max(offset, log.logStartOffset());
     return from < log.logEndOffset()
@@ -138,7 +139,7 @@ public final class ErasureGate {
   }
 
   /** Lets a replica start again at offset 0 if its log has no records left. */
-  static void permitTruncationOfEmptyLog(PartitionLog log) {
+  public static void permitTruncationOfEmptyLog(PartitionLog log) {
     if (log.logStartOffset() < log.logEndOffset()) {
       throw new BrokenInvariantException(log.id() + " may have records that its leader lacks");
     }

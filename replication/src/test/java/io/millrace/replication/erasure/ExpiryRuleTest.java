@@ -1,10 +1,12 @@
-package io.millrace.replication;
+package io.millrace.replication.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.SetAsideLog;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpiryRuleTest {
+  private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
+
   private static final long GIB = 1L << 30;
 
   @ParameterizedTest
@@ -28,8 +32,7 @@ class ExpiryRuleTest {
     var state =
         new PartitionImage(0, List.of(1), List.of(1), 1, 5, 5).withLoss(Loss.since(uncleanEpoch));
 
-    assertThat(ExpiryRule.expiryOf(Fixture.ID.topicId(), lastEpoch, state) != null)
-        .isEqualTo(expires);
+    assertThat(ExpiryRule.expiryOf(ID.topicId(), lastEpoch, state) != null).isEqualTo(expires);
   }
 
   @ParameterizedTest
@@ -56,17 +59,8 @@ class ExpiryRuleTest {
   }
 
   private static SetAsideLog log(long sinceMs, long bytes) {
-    var expiry = new SetAsideLog.Expiry(Fixture.ID.topicId(), 0);
+    var expiry = new SetAsideLog.Expiry(ID.topicId(), 0);
     return new SetAsideLog(
-        Fixture.ID,
-        true,
-        SetAsideLog.Reason.SUPERSEDED,
-        "disk/a",
-        bytes,
-        1,
-        1,
-        sinceMs,
-        expiry,
-        null);
+        ID, true, SetAsideLog.Reason.SUPERSEDED, "disk/a", bytes, 1, 1, sinceMs, expiry, null);
   }
 }

@@ -1,11 +1,13 @@
-package io.millrace.replication;
+package io.millrace.replication.leader;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.TopicNames;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the bytes that clients write to and fetch from one leader. Any thread may count. */
-final class TrafficMeter {
+@Internal
+public final class TrafficMeter {
   private final AtomicLong bytes = new AtomicLong();
 
   /** A coordinator reads its whole partition after each election, which is no lasting load. */
@@ -13,25 +15,25 @@ final class TrafficMeter {
 
   private long sinceNanos;
 
-  TrafficMeter(String topic, long nowNanos) {
+  public TrafficMeter(String topic, long nowNanos) {
     this.countsReads = !TopicNames.isInternal(topic);
     this.sinceNanos = nowNanos;
   }
 
   // hot: once for each append
-  void written(int size) {
+  public void written(int size) {
     bytes.addAndGet(size);
   }
 
   // hot: once for each read
-  void read(int size) {
+  public void read(int size) {
     if (size > 0 && countsReads) {
       bytes.addAndGet(size);
     }
   }
 
-  /** See {@link ReplicatedPartition#sampleTraffic}. */
-  OptionalLong sample(long nowNanos, long minNanos) {
+  /** See {@code ReplicatedPartition.sampleTraffic}. */
+  public OptionalLong sample(long nowNanos, long minNanos) {
     long nanos = nowNanos - sinceNanos;
     if (nanos < minNanos) {
       return OptionalLong.empty();

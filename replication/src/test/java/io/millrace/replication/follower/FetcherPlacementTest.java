@@ -1,10 +1,10 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.Uuid;
-import io.millrace.replication.FetcherPlacement.Slot;
 import io.millrace.replication.follower.FetchTarget.Purpose;
+import io.millrace.replication.follower.FetcherPlacement.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

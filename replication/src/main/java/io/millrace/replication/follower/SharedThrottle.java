@@ -1,14 +1,15 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.log.TopicPartitionId;
-import io.millrace.replication.follower.CopyLimit;
 import java.util.function.IntSupplier;
 
 /**
  * The broker's throttle for one of a leader's fetchers. They all fetch as soon as the throttle
  * allows, so each asks only for its part. More fetchers then cause no larger bursts. Any thread.
  */
-record SharedThrottle(CopyLimit throttle, IntSupplier fetchers) implements CopyLimit {
+@Internal
+public record SharedThrottle(CopyLimit throttle, IntSupplier fetchers) implements CopyLimit {
 
   @Override
   public long waitNanos(TopicPartitionId id) {

@@ -1,15 +1,16 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.log.PartitionLog;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.Records;
-import io.millrace.replication.follower.FetchedData;
 
 /**
  * What a follower can tell about its leader's compaction from the fetched batches. A leader of
  * 1.1.0 does not report removed tombstones, so any record that is missing may have been one.
  */
-final class CompactedGaps {
+@Internal
+public final class CompactedGaps {
 
   private CompactedGaps() {}
 
@@ -17,7 +18,7 @@ final class CompactedGaps {
    * One past the last fetched offset that may have lost its record; 0 if all records are there.
    * Only committed records are compacted, so later gaps come from the source of a mirror.
    */
-  static long end(FetchedData data) {
+  public static long end(FetchedData data) {
     long end = 0;
     long next = data.position().fetchOffset();
     for (RecordBatch batch : data.records().batches()) {
@@ -39,7 +40,7 @@ final class CompactedGaps {
    * Whether a tombstone that was written after a log's last batch can have expired by now. Reads
    * the disk.
    */
-  static boolean canHideTombstone(PartitionLog log, long logEnd, long nowMs) {
+  public static boolean canHideTombstone(PartitionLog log, long logEnd, long nowMs) {
     Records last = log.read(logEnd - 1, 1, logEnd, true).asRecords();
     try {
       for (RecordBatch batch : last.toHeap().batches()) {

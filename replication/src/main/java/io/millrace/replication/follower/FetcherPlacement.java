@@ -1,5 +1,6 @@
-package io.millrace.replication;
+package io.millrace.replication.follower;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.FetchTarget.Purpose;
@@ -18,7 +19,8 @@ import java.util.Objects;
  * fetcher of a leader takes partitions for which there is no memory.
  */
 @ConfinedTo("the registry's loop")
-final class FetcherPlacement {
+@Internal
+public final class FetcherPlacement {
 
   /** Each fetcher can take two of a leader's fetch sessions, which consumers need too. */
   static final int MAX_FETCHERS = 128;
@@ -27,7 +29,7 @@ final class FetcherPlacement {
   private static final int MIN_RESERVED_BYTES = 1 << 20;
 
   /** Identifies a fetcher. Those of one leader and purpose are numbered from 0. */
-  record Slot(int leaderId, Purpose purpose, int index) {}
+  public record Slot(int leaderId, Purpose purpose, int index) {}
 
   private static final class Load {
     final Map<Uuid, Integer> partitionsByTopic = new HashMap<>();
@@ -41,7 +43,7 @@ final class FetcherPlacement {
   /**
    * @param memoryBytes for one response to each fetcher
    */
-  FetcherPlacement(long memoryBytes) {
+  public FetcherPlacement(long memoryBytes) {
     this.freeBytes = memoryBytes;
   }
 
@@ -51,7 +53,7 @@ final class FetcherPlacement {
    * @param fetchers how many fetchers the leader may have for the purpose
    * @param batchBytes the largest batch that the topic allows
    */
-  Slot add(int leaderId, Purpose purpose, int fetchers, Uuid topicId, int batchBytes) {
+  public Slot add(int leaderId, Purpose purpose, int fetchers, Uuid topicId, int batchBytes) {
     Comparator<Load> byWork =
         Comparator.<Load>comparingInt(load -> load.partitionsByTopic.getOrDefault(topicId, 0))
             .thenComparingInt(load -> load.partitions);
@@ -72,7 +74,7 @@ final class FetcherPlacement {
   }
 
   /** Removes one partition of a topic, and returns whether that was the fetcher's last one. */
-  boolean remove(Slot slot, Uuid topicId) {
+  public boolean remove(Slot slot, Uuid topicId) {
     Load load = Objects.requireNonNull(loads.get(slot));
     load.partitionsByTopic.computeIfPresent(topicId, (id, count) -> count == 1 ? null : count - 1);
     load.partitions--;

@@ -1,9 +1,10 @@
-package io.millrace.replication;
+package io.millrace.replication.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.millrace.concurrent.ManualClock;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.image.MetadataImage;
@@ -18,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ErasureGateTest {
+  private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
   private static final Uuid PURGED = new Uuid(7, 7);
 
   private final MemoryStore store = new MemoryStore(new ManualClock(0));
@@ -35,8 +37,8 @@ class ErasureGateTest {
     var state =
         new PartitionImage(
             0, List.of(1, 2, 3), List.of(1), leader, 0, 0, null, List.of(2), List.of());
-    var topic = new TopicImage(Fixture.ID.topicId(), Fixture.ID.topic(), List.of(state));
-    return gate(TopicsImage.EMPTY.with(topic)).hasMoved(Fixture.ID, broker);
+    var topic = new TopicImage(ID.topicId(), ID.topic(), List.of(state));
+    return gate(TopicsImage.EMPTY.with(topic)).hasMoved(ID, broker);
   }
 
   @Test
@@ -49,15 +51,14 @@ class ErasureGateTest {
 
   @Test
   void purge_erasesAllPagesOfItsTopic_andNoOtherObject() {
-    String other = "topics/" + Fixture.ID.topicId() + "/0";
+    String other = "topics/" + ID.topicId() + "/0";
     store.overwrite(other, new byte[1]);
     for (int i = 0; i < 20; i++) {
       store.overwrite("topics/" + PURGED + "/" + i, new byte[1]);
     }
 
     assertThat(gate.eraseObjects(store, PURGED)).isCompletedWithValue(20L);
-    assertThatIllegalStateException()
-        .isThrownBy(() -> gate.eraseObjects(store, Fixture.ID.topicId()));
+    assertThatIllegalStateException().isThrownBy(() -> gate.eraseObjects(store, ID.topicId()));
     assertThat(store.keys()).containsExactly(other);
   }
 
