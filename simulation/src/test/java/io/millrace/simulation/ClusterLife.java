@@ -94,7 +94,8 @@ final class ClusterLife implements RecordModel.Brokers {
     // A file system in memory holds no resources, so it need not be closed.
     Path directory = Jimfs.newFileSystem(Configuration.unix()).getPath("/");
     for (int id = 1; id <= cluster.brokers(); id++) {
-      machines.add(new Machine(cluster, id, machines, directory.resolve("node" + id)));
+      machines.add(
+          new Machine(cluster, id, machines, directory.resolve("node" + id), model::logsOpened));
     }
     this.objects = hasStore ? Optional.of(new SimulatedStore(time, random)) : Optional.empty();
     objects.ifPresent(store -> machines.forEach(machine -> machine.node.use(store)));

@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -111,6 +112,7 @@ final class Machine implements SimulatedNode.Startup {
   private final List<Machine> all;
   private final List<Path> homes = new ArrayList<>();
   private final SplittableRandom random;
+  private final IntConsumer onLogsOpened;
   private @Nullable BrokerRun run;
 
   /**
@@ -125,7 +127,13 @@ final class Machine implements SimulatedNode.Startup {
   /** How often a fault or an operator has replaced files. */
   int restores;
 
-  Machine(SimulatedCluster cluster, int id, List<Machine> all, Path directory) {
+  Machine(
+      SimulatedCluster cluster,
+      int id,
+      List<Machine> all,
+      Path directory,
+      IntConsumer onLogsOpened) {
+    this.onLogsOpened = onLogsOpened;
     this.node = cluster.node(id);
     this.cluster = cluster;
     this.all = all;
@@ -160,6 +168,7 @@ final class Machine implements SimulatedNode.Startup {
 
   @Override
   public Runnable join() {
+    onLogsOpened.accept(node.id);
     run().start();
     return run()::end;
   }

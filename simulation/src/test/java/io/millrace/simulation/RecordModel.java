@@ -189,6 +189,9 @@ final class RecordModel {
   final MissingRecords missing = new MissingRecords(owed);
   private final Set<Uuid> askedToPurge = new HashSet<>();
 
+  /** The brokers that have started since the last purge or restore. */
+  private final Set<Integer> openedSinceSearch = new HashSet<>();
+
   /** The superseded logs that were undeleted but not read yet. */
   private final Set<Uuid> unreadSuperseded = new HashSet<>();
 
@@ -248,7 +251,19 @@ final class RecordModel {
     askedToPurge.forEach(this::allowErasureOfLogs);
   }
 
+  /** A start has replayed the journals, which can add records to the logs of purged topics. */
+  void logsOpened(int broker) {
+    if (openedSinceSearch.add(broker)) {
+      for (Uuid topicId : askedToPurge) {
+        Predicate<String> isInItsLogs = brokers.keysOnDisks(topicId, false);
+        displaced().keySet().removeIf(isInItsLogs);
+        owed.askedToPurge(topicId, isInItsLogs, displaced().keySet());
+      }
+    }
+  }
+
   private void allowErasureOfLogs(Uuid topicId) {
+    openedSinceSearch.clear();
     // A moved log belongs to its topic until its broker has compared it with the leader's.
     displaced().keySet().removeIf(brokers.keysOnDisks(topicId, false));
     owed.askedToPurge(topicId, brokers.keysOnDisks(topicId, true), displaced().keySet());
