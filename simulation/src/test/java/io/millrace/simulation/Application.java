@@ -186,6 +186,7 @@ final class Application {
         end();
       } else if (partitionsOf(id) == 0) {
         life.changes.undelete(id, name);
+        life.operator.repairWhatBlocksUndelete(id);
       } else {
         cluster.reach("an empty partition is added again");
         var growth = new CreatePartitions.Growth(name, Pipeline.PARTITIONS, List.of());

@@ -331,6 +331,7 @@ final class ClusterLife implements RecordModel.Brokers {
         return;
       }
       kept.forEach(changes::undeleteUnderNewName);
+      kept.forEach(topic -> operator.repairWhatBlocksUndelete(topic.topicId()));
       repair();
     }
     throw violated("everyLogCanBeUndeleted", changes.keptTopics().toString());

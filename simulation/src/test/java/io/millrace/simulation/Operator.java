@@ -280,6 +280,19 @@ final class Operator {
     life.changes.giveUp(topic);
   }
 
+  /**
+   * An undelete is refused while a broker can neither open a log of the topic nor set it aside. The
+   * refusal points to that broker's log, which says how to repair the file.
+   */
+  void repairWhatBlocksUndelete(Uuid topicId) {
+    if (life.machines.stream()
+        .filter(Machine::isServing)
+        .flatMap(machine -> machine.node.logManager().unopenedLogs().stream())
+        .anyMatch(id -> id.topicId().equals(topicId))) {
+      repairFiles();
+    }
+  }
+
   /** Returns false if no file needs a repair by hand. */
   private boolean repairFiles() {
     boolean any = false;

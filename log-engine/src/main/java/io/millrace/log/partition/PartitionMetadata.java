@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,9 +28,6 @@ public final class PartitionMetadata {
 
   private static final String VERSION_LINE = "version: 0";
   private static final String ID_PREFIX = "topic_id: ";
-
-  /** A power cut can leave only the first digits. */
-  private static final Pattern CHECKSUM_LINE = Pattern.compile("crc32c: [0-9a-f]{1,8}");
 
   private PartitionMetadata() {}
 
@@ -53,7 +49,9 @@ public final class PartitionMetadata {
     byte[] whole = encode(id.topicId());
     int start = whole.length - checksumOf("").length() - 2; // at the line break before it
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), false)) {
-      if (file.size() >= start && file.size() < whole.length) {
+      ByteBuffer found = ByteBuffer.allocate(whole.length);
+      file.read(found, 0);
+      if (found.position() >= start && !found.flip().equals(ByteBuffer.wrap(whole))) {
         file.write(ByteBuffer.wrap(whole, start, whole.length - start), start);
       }
     } catch (IOException e) { // a full disk must not keep the log from opening
@@ -125,9 +123,9 @@ public final class PartitionMetadata {
     if (lines.length < 2 || !lines[0].equals(VERSION_LINE) || !lines[1].startsWith(ID_PREFIX)) {
       return null;
     }
-    if (lines.length > 2
-        && CHECKSUM_LINE.matcher(lines[2]).matches()
-        && !checksumOf(lines[1]).startsWith(lines[2])) {
+    // A power cut can leave only the start of the checksum, or zeros, which trim() removes. Any
+    // other line is damage: if it were ignored, nothing would protect the id from then on.
+    if (lines.length > 2 && !checksumOf(lines[1]).startsWith(lines[2].trim())) {
       return null;
     }
     try {

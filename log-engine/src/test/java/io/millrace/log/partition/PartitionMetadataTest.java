@@ -49,6 +49,28 @@ final class PartitionMetadataTest {
     assertThat(PartitionMetadata.read(disk, DIRECTORY)).isNull();
   }
 
+  @Test
+  void changedId_isNoticed_whateverElseIsChanged() throws IOException {
+    String changed = whole.replace(ID.topicId().toString(), new Uuid(1, 3).toString());
+    for (int i = whole.indexOf("crc32c"); i < whole.length(); i++) {
+      char[] text = changed.toCharArray();
+      text[i] ^= 1;
+      store(new String(text));
+
+      assertThat(PartitionMetadata.read(disk, DIRECTORY)).as("byte %d", i).isNull();
+    }
+  }
+
+  @Test
+  void zerosInPlaceOfTheChecksum_areAccepted_andReplaced() throws IOException {
+    int start = whole.indexOf("crc32c");
+    store(whole.substring(0, start) + "\0".repeat(whole.length() - start));
+
+    assertThat(PartitionMetadata.read(disk, DIRECTORY)).isEqualTo(ID);
+    PartitionMetadata.addChecksum(disk, ID);
+    assertThat(content()).isEqualTo(whole);
+  }
+
   private void store(String text) throws IOException {
     AtomicFile.write(disk, DIRECTORY, PartitionMetadata.FILE, text.getBytes(UTF_8));
   }
