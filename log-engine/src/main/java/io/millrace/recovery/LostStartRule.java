@@ -33,8 +33,8 @@ public final class LostStartRule {
   }
 
   /**
-   * @param mayAdvance false for the only replica of a compacted topic, and if the object store has
-   *     even older records
+   * @param mayAdvance false for the only replica of a compacted topic, and if the object store may
+   *     have these or even older records
    * @param hasRoom whether the disk has room for a rebuild
    */
   public static Step ofLeader(Set<Copy> others, boolean mayAdvance, boolean hasRoom) {

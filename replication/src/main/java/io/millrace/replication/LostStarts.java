@@ -114,6 +114,7 @@ final class LostStarts {
     boolean mayAdvance =
         (log.config().delete() || !others.isEmpty())
             && !state.remote().hasRecords()
+            && !partition.tier().mayHaveUnlistedUploads() // the new start would delete them
             && end <= log.highWatermark()
             && context.standing().get() == BrokerStanding.CONFIRMED;
     return LostStartRule.ofLeader(others, mayAdvance, hasRoom(log));

@@ -141,6 +141,14 @@ final class TieredCluster implements AutoCloseable {
     pass(0);
   }
 
+  /** The metadata go back to before the first upload. */
+  void forgetUploads() {
+    setState(
+        new PartitionImage(
+            0, List.of(1), List.of(1), 1, state().leaderEpoch() + 1, state().partitionEpoch() + 1));
+    pass(0);
+  }
+
   Manifest latestInStore() {
     return new RemoteObjects(store, ID.topicId(), 0).latest().join().orElseThrow();
   }

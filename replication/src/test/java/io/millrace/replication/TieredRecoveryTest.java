@@ -11,6 +11,7 @@ import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.tier.AuditDepth;
 import io.millrace.replication.tier.ExpiredUploads;
 import io.millrace.replication.tier.OffsetGap;
+import io.millrace.replication.tier.PartitionAudit;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.Operation;
 import java.io.IOException;
@@ -48,6 +49,42 @@ class TieredRecoveryTest {
     upload(3);
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 303));
     assertThat(cluster.audit(AuditDepth.RECORDS).forRestore(null).isDraft()).isFalse();
+  }
+
+  @Test
+  void missingOldestSegment_isNotSkipped_whileTheStoreHasUploadsThatTheMetadataLack()
+      throws IOException {
+    cluster.configure("local.retention.bytes=-2");
+    upload(7);
+    cluster.forgetUploads();
+
+    cluster.broker(1).disk.delete(Fixture.ID.directoryName() + "/00000000000000000000.log");
+    for (int round = 0; round < 5; round++) { // each checkpoint searches for removed files
+      cluster.pass(60);
+    }
+    assertThat(cluster.state().remote().startOffset()).isNotPositive();
+    assertThat(cluster.leader().log().lostStartEnd()).isEqualTo(2);
+
+    cluster.repair();
+    cluster.pass(5);
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 7));
+  }
+
+  @Test
+  void missingLocalSegment_doesNotContradictTheStore() throws IOException {
+    cluster.configure("local.retention.bytes=-2");
+    upload(3);
+    cluster.forgetUploads();
+    cluster.broker(1).disk.delete(Fixture.ID.directoryName() + "/00000000000000000000.log");
+    cluster.pass(180);
+
+    assertThat(PartitionAudit.localStartOf(cluster.leader().log()))
+        .isEqualTo(cluster.latestInStore().endOffset());
+    assertThat(
+            cluster
+                .audit(AuditDepth.LISTING)
+                .contradicts(cluster.latestInStore(), cluster.leader().log()))
+        .isFalse();
   }
 
   @Test

@@ -114,7 +114,7 @@ public final class PartitionAudit {
   public boolean contradicts(Manifest manifest, PartitionLog log) {
     long offset = Math.min(manifest.endOffset(), log.logEndOffset()) - 1;
     List<Extent> extents = Extent.from(manifest.extents(), offset);
-    if (offset < log.logStartOffset() || extents.isEmpty()) {
+    if (offset < localStartOf(log) || extents.isEmpty()) {
       return false;
     }
     Extent segment = Extent.from(objects.segments(extents.get(0)).join(), offset).get(0);
@@ -137,6 +137,12 @@ public final class PartitionAudit {
     } finally {
       local.release();
     }
+  }
+
+  /** The first offset that a log still has. Its oldest segments may be missing. */
+  @Internal
+  public static long localStartOf(PartitionLog log) {
+    return Math.max(log.logStartOffset(), log.lostStartEnd());
   }
 
   private static @Nullable RecordBatch batchAt(long offset, Iterable<RecordBatch> batches) {

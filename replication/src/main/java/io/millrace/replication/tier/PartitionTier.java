@@ -121,6 +121,16 @@ public final class PartitionTier {
     return running != null && running.isFailing();
   }
 
+  /**
+   * On the leader: whether the store may have uploads that the metadata lack, as after a recovery
+   * of the quorum or an undelete of an unknown topic.
+   */
+  @Internal
+  public boolean mayHaveUnlistedUploads() {
+    Uploader running = uploader;
+    return isTiered() && (running == null || !running.hasCheckedStore());
+  }
+
   /** How long the settings let a record wait for its upload. */
   public long allowedLagMs() {
     TierConfig settings = config().tier();

@@ -59,7 +59,7 @@ final class Uploader {
   private final Retries sweeps;
 
   private @Nullable Proposal proposal;
-  private @Nullable RemoteLog marked;
+  private volatile @Nullable RemoteLog marked;
   private EventLoop.@Nullable Timer timer;
   private boolean working;
   private boolean sweeping;
@@ -99,6 +99,11 @@ final class Uploader {
   /** Whether the last step failed. Any thread. */
   boolean isFailing() {
     return steps.isFailing();
+  }
+
+  /** Whether the store was seen to have no commit that the metadata lack. Any thread. */
+  boolean hasCheckedStore() {
+    return marked != null;
   }
 
   /** Uploads the closed segments without waiting for the copy lag. */

@@ -91,7 +91,7 @@ final class ManifestRepair {
         audit.forRepair(
             recorded,
             replica.role().isLeader()
-                ? replica.log().logStartOffset()
+                ? PartitionAudit.localStartOf(replica.log())
                 : PartitionAudit.NO_LOCAL_COPY);
     Manifest manifest = found.manifest();
     if (!found.isDraft() && manifest.pointer().sequence() <= recordedOf(replica).sequence()) {
@@ -145,7 +145,7 @@ final class ManifestRepair {
   private boolean keepUncomparedRecords(
       ReplicatedPartition replica, RemoteLog recorded, RemoteLog found) {
     PartitionLog log = replica.log();
-    long from = Math.max(log.logStartOffset(), recorded.nextOffset());
+    long from = Math.max(PartitionAudit.localStartOf(log), recorded.nextOffset());
     boolean overlaps = found.hasRecords() && log.logEndOffset() > found.startOffset();
     if (overlaps || from >= Math.min(found.startOffset(), log.logEndOffset())) {
       return true;
