@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small writes are durable through the journal, and old entries never replace newer records. */
 final class JournalTest {
+  private static final TopicPartitionId RENAMED =
+      new TopicPartitionId(LogFixture.ID.topicId(), "renamed", LogFixture.ID.partition());
 
   private static final String SEGMENT = "orders-3/00000000000000000000.log";
   private static final int BLOCK = 4096;
@@ -227,6 +229,37 @@ final class JournalTest {
     fixture.append("z");
     fixture.crashAndReopen();
 
+    assertThat(fixture.values()).containsExactly("z");
+  }
+
+  @Test
+  void emptyLogThatIsUndeletedUnderAnotherName_keepsItsFirstRecordsInAPowerCut() {
+      LogFixture fixture = with();
+      fixture.manager.keep(LogFixture.ID);
+      fixture.run();
+      fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config);
+      fixture.append("a");
+
+      fixture.disk.crash();
+      fixture.reopenDirectory();
+
+      fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config, false);
+      assertThat(fixture.values()).containsExactly("a");
+  }
+
+  @Test
+  void erasedNewLog_doesNotComeBack_afterItsReplicaGotALogUnderAnotherName() throws IOException {
+    LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+    fixture.append("a");
+    fixture.manager.delete(LogFixture.ID);
+    fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config);
+    fixture.append("z");
+
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.disk.exists("orders-3")).isFalse();
+    fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config, false);
     assertThat(fixture.values()).containsExactly("z");
   }
 

@@ -200,7 +200,7 @@ final class LogCatalog {
   SegmentedLog create(TopicPartitionId id, LogConfig logConfig) {
     SegmentedLog log = make(id, logConfig, null);
     logs.put(id.directoryName(), log);
-    if (eraser.isLeaving(id.directoryName())) { // the checkpoint may describe the deleted log
+    if (eraser.isLeaving(id)) { // the checkpoint may describe the deleted log
       appendLoop.execute(() -> host.checkpointSoon(() -> {}));
     }
     return log;
@@ -274,7 +274,7 @@ final class LogCatalog {
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);
       LogState state = stateOf(id, logConfig, LogRecovery.RecoveredLog.empty(first));
-      state.created(first, occupant == Occupant.NOBODY && !isCopy && !eraser.isLeaving(name));
+      state.created(first, occupant == Occupant.NOBODY && !isCopy && !eraser.isLeaving(id));
       eraser.disownEarlierLog(id, logConfig.fileDeleteDelayMs());
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {

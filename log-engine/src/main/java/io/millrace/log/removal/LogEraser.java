@@ -11,9 +11,12 @@ import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,12 @@ public final class LogEraser {
 
   /** How many logs have given up each directory name, but may still have open files. */
   private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
+
+  /**
+   * The former names of the erased logs that still have a directory, by that directory. It is named
+   * after the topic's id, so it also concerns a topic that was undeleted under another name.
+   */
+  private final ConcurrentHashMap<String, List<String>> erased = new ConcurrentHashMap<>();
 
   private final LogStorage storage;
   private final Clock clock;
@@ -78,11 +87,12 @@ public final class LogEraser {
   }
 
   /**
-   * Whether another log had this directory name until recently. A new log then flushes its own
-   * files first, which also makes the rename of the other durable.
+   * Whether another log had this directory name until recently, or belonged to this replica. A new
+   * log then flushes its own files first, which also makes the rename of the other durable. It
+   * cannot rely on the journal, because a replay does not create the log of an erased replica.
    */
-  public boolean isLeaving(String name) {
-    return leaving.containsKey(name);
+  public boolean isLeaving(TopicPartitionId id) {
+    return leaving.containsKey(id.directoryName()) || erased.containsKey(deletedName(id));
   }
 
   public void beginLeaving(String name) {
@@ -93,6 +103,25 @@ public final class LogEraser {
     leaving.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
+  private void beginErasing(TopicPartitionId id) {
+    beginLeaving(id.directoryName());
+    erased.merge(
+        deletedName(id),
+        List.of(id.directoryName()),
+        (earlier, added) -> Stream.concat(earlier.stream(), added.stream()).toList());
+  }
+
+  private void endErasing(TopicPartitionId id) {
+    erased.computeIfPresent(
+        deletedName(id),
+        (key, names) -> {
+          List<String> rest = new ArrayList<>(names);
+          rest.remove(id.directoryName());
+          return rest.isEmpty() ? null : rest;
+        });
+    endLeaving(id.directoryName());
+  }
+
   /**
    * Renames the directory of a log, and removes the files after the delay.
    *
@@ -101,7 +130,7 @@ public final class LogEraser {
   public CompletableFuture<Void> erase(SegmentedLog log, long delayMs) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     log.retire("log " + log.id() + " was deleted", true);
-    beginLeaving(log.directory());
+    beginErasing(log.id());
     try {
       rename(log.id());
     } catch (IOException e) {
@@ -134,7 +163,7 @@ public final class LogEraser {
    */
   public CompletableFuture<Void> eraseUnopened(TopicPartitionId id, boolean hasItsName) {
     String name = id.directoryName();
-    beginLeaving(name);
+    beginErasing(id);
     try {
       if (hasItsName) {
         host.journal().release(name);
@@ -174,13 +203,17 @@ public final class LogEraser {
    * proof that the replica was erased, so that directory would hide a loss of the new log.
    */
   public void disownEarlierLog(TopicPartitionId id, long readersDelayMs) {
-    if (!isLeaving(id.directoryName())) {
+    String earlier = deletedName(id);
+    List<String> formerNames = erased.get(earlier);
+    if (formerNames == null) {
       return;
     }
-    String earlier = deletedName(id);
     disk.run(
         () -> {
           if (storage.exists(earlier)) {
+            for (String name : formerNames) {
+              host.journal().releaseCreation(name); // or a replay would bring the erased log back
+            }
             String directory = unrelatedDeletedName(id, earlier, clock);
             storage.rename(earlier, directory);
             disk.runLater(() -> shrinkAndDelete(directory), readersDelayMs);
@@ -237,7 +270,7 @@ public final class LogEraser {
   private void removeEmptied(TopicPartitionId id) throws IOException {
     storage.delete(deletedName(id));
     storage.syncDirectory("");
-    endLeaving(id.directoryName());
+    endErasing(id);
   }
 
   private CompletableFuture<Void> failure(TopicPartitionId id, IOException cause) {
