@@ -100,6 +100,15 @@ public interface LogManager {
   @Nullable PartitionLog resume(TopicPartitionId id, LogConfig config);
 
   /**
+   * Whether a damaged log has neither a readable topic id nor a checkpoint entry. Its records may
+   * be intact, but only an operator can tell which topic they belong to.
+   */
+  @Internal
+  default boolean isUnnamed(TopicPartitionId id) {
+    return false;
+  }
+
+  /**
    * Gives a damaged log without a readable topic id the id from its checkpoint entry, and opens the
    * log. Nothing proves that the segments belong to this topic, so call this only where an unclean
    * election is allowed.

@@ -234,17 +234,17 @@ final class JournalTest {
 
   @Test
   void emptyLogThatIsUndeletedUnderAnotherName_keepsItsFirstRecordsInAPowerCut() {
-      LogFixture fixture = with();
-      fixture.manager.keep(LogFixture.ID);
-      fixture.run();
-      fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config);
-      fixture.append("a");
+    LogFixture fixture = with();
+    fixture.manager.keep(LogFixture.ID);
+    fixture.run();
+    fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config);
+    fixture.append("a");
 
-      fixture.disk.crash();
-      fixture.reopenDirectory();
+    fixture.disk.crash();
+    fixture.reopenDirectory();
 
-      fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config, false);
-      assertThat(fixture.values()).containsExactly("a");
+    fixture.log = fixture.manager.getOrCreate(RENAMED, fixture.config, false);
+    assertThat(fixture.values()).containsExactly("a");
   }
 
   @Test

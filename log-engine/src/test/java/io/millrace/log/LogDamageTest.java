@@ -406,7 +406,8 @@ final class LogDamageTest {
     for (int start = 0; start < 2; start++) {
       fixture.reopenDirectory();
       assertThatThrownBy(() -> fixture.manager.getOrCreate(LogFixture.ID, fixture.config, false))
-          .hasMessageContaining("could not be opened at the start");
+          .hasMessageContaining("partition.metadata is missing or damaged");
+      assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
       fixture.disk.kill();
     }
 

@@ -563,7 +563,8 @@ class SetAsideLogTest {
   @Test
   void idThatIsRepairedAfterTheUndelete_bringsBackTheRecords() throws IOException {
     LogFixture fixture = deletedWithADamagedId();
-    assertThatThrownBy(() -> open(fixture, ID)).hasMessageContaining("repair it and restart");
+    assertThatThrownBy(() -> open(fixture, ID))
+        .hasMessageContaining("partition.metadata is missing or damaged");
 
     repairId(fixture);
 

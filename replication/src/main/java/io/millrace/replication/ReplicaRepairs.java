@@ -153,7 +153,10 @@ final class ReplicaRepairs {
     return logs.rebuild(id, configOf(damaged));
   }
 
-  private PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
+  private @Nullable PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
+    if (logs.isUnnamed(damaged.id()) && !state.loss().accepted()) {
+      return null; // A repair by hand loses nothing, so a topic's config is not enough.
+    }
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
     if (log == null) {
       log = logs.restoreTopicId(damaged.id(), configOf(damaged));

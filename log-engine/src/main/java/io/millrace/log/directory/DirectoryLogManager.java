@@ -23,8 +23,10 @@ import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.cleaner.CleanerBudget;
 import io.millrace.log.directory.UnopenedLog.Refused;
+import io.millrace.log.directory.UnopenedLog.Unnamed;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.removal.SetAsideDirectory;
 import io.millrace.log.segment.DamagedSegmentException;
@@ -89,9 +91,6 @@ public final class DirectoryLogManager implements LogManager {
   private final AtomicLong completedCopies = new AtomicLong();
 
   private final Map<TopicPartitionId, UnopenedLog> unopened = new ConcurrentHashMap<>();
-
-  /** Directories below the log directories that could not be read at start. */
-  private final Set<String> unreadable = new HashSet<>();
 
   private final List<BiConsumer<String, String>> offlineListeners = new CopyOnWriteArrayList<>();
 
@@ -261,7 +260,6 @@ public final class DirectoryLogManager implements LogManager {
         DuplicateLogs.resolve(runtime, other.runtime(), /* isInUse= */ false);
       }
       unopened.putAll(opener.unopened());
-      unreadable.addAll(opener.unreadable());
       directories.add(opening.served);
     } catch (DiskFullException e) {
       awaitSpace(opening.served, e);
@@ -368,8 +366,10 @@ public final class DirectoryLogManager implements LogManager {
               + " was not found; it may be in the offline directories "
               + unreadDirectories().keySet());
     }
-    if (!isNew && unreadable.contains(id.directoryName())) {
-      throw needsRepair(id);
+    for (Served served : directories) {
+      if (!isNew && served.runtime().catalog().isUnreadable(id)) {
+        throw refuseUnreadable(served.runtime(), id);
+      }
     }
     freeName(id);
     if (!isNew && anyMissing) {
@@ -379,7 +379,18 @@ public final class DirectoryLogManager implements LogManager {
     return create(id, config);
   }
 
-  private static LogStorageException needsRepair(TopicPartitionId id) {
+  private LogStorageException refuseUnreadable(DirectoryRuntime runtime, TopicPartitionId id) {
+    if (runtime.catalog().hasUnnamedLog(id)) {
+      String reason =
+          "log %s/%s cannot be recovered: %s is missing or damaged. %s"
+              .formatted(
+                  runtime.root(),
+                  id.directoryName(),
+                  PartitionMetadata.FILE,
+                  PartitionMetadata.remedy(id));
+      unopened.put(id, new Unnamed(runtime, reason));
+      return new LogStorageException(reason);
+    }
     return new LogStorageException(
         "log "
             + id
@@ -391,8 +402,8 @@ public final class DirectoryLogManager implements LogManager {
     if (!runtime.isOnline()) {
       throw new LogStorageException("log " + id + " is offline with its directory");
     }
-    if (unreadable.contains(id.directoryName()) && runtime.catalog().awaitsRepair(id)) {
-      throw needsRepair(id);
+    if (runtime.catalog().isUnreadable(id) && runtime.catalog().awaitsRepair(id)) {
+      throw refuseUnreadable(runtime, id);
     }
     freeName(id);
     try {
@@ -436,8 +447,13 @@ public final class DirectoryLogManager implements LogManager {
         NewLogRule.choose(
             online.stream().map(one -> one.space().asCandidate(one.logs().size())).toList());
     PartitionLog log = online.get(chosen).catalog().create(id, config);
-    unopened.remove(id, LOST);
+    forgetUnlessFound(id);
     return log;
+  }
+
+  /** Forgets an unopened log if no files are known to belong to it. */
+  private void forgetUnlessFound(TopicPartitionId id) {
+    unopened.computeIfPresent(id, (same, log) -> log instanceof Refused ? log : null);
   }
 
   /**
@@ -513,6 +529,12 @@ public final class DirectoryLogManager implements LogManager {
     if (LOST.equals(unopened.get(id))) {
       return create(id, config);
     }
+    if (unopened.get(id) instanceof Unnamed found && found.isDamaged()) {
+      freeName(id);
+      PartitionLog log = found.runtime().catalog().replaceUnnamed(id, config);
+      unopened.remove(id);
+      return log;
+    }
     if (unopened.get(id) instanceof Refused found && found.damage() != null) {
       supersedeClosedTwins(id);
       PartitionLog log =
@@ -551,6 +573,12 @@ public final class DirectoryLogManager implements LogManager {
 
   @Internal
   @Override
+  public boolean isUnnamed(TopicPartitionId id) {
+    return unopened.get(id) instanceof Unnamed;
+  }
+
+  @Internal
+  @Override
   public synchronized @Nullable PartitionLog restoreTopicId(TopicPartitionId id, LogConfig config) {
     if (closed || !(unopened.get(id) instanceof Refused found) || !found.isDamaged()) {
       return null;
@@ -580,7 +608,7 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized CompletableFuture<Void> delete(TopicPartitionId id) {
-    unopened.remove(id, LOST);
+    forgetUnlessFound(id);
     if (unopened.get(id) instanceof Refused refused) {
       if (refused.runtime().catalog().isDisputed(id)) {
         return CompletableFuture.failedFuture(new LogStorageException(refused.reason()));
@@ -625,7 +653,7 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   private void setAside(TopicPartitionId id, Reason reason) {
-    unopened.remove(id, LOST);
+    forgetUnlessFound(id);
     if (closed) {
       return;
     }
@@ -649,12 +677,12 @@ public final class DirectoryLogManager implements LogManager {
 
   /** The files stay where they are, because they may belong to another topic with this name. */
   private void addPlaceholderIfUnnamed(TopicPartitionId id) {
-    if (unreadable.contains(id.directoryName())
-        && directories.stream()
-            .allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null)) {
+    if (directories.stream()
+        .allMatch(one -> one.runtime().catalog().setAsideLogs().get(id) == null)) {
       directories.stream()
           .map(Served::runtime)
-          .filter(runtime -> runtime.isOnline() && runtime.catalog().mayHaveUnnamedLog(id))
+          .filter(runtime -> runtime.isOnline() && runtime.catalog().isUnreadable(id))
+          .filter(runtime -> runtime.catalog().mayHaveUnnamedLog(id))
           .findFirst()
           .ifPresent(runtime -> runtime.catalog().setAsideLogs().addPlaceholder(id));
     }
@@ -682,7 +710,7 @@ public final class DirectoryLogManager implements LogManager {
   @Internal
   @Override
   public synchronized void supersede(TopicPartitionId id, @Nullable Expiry expiry) {
-    unopened.remove(id, LOST);
+    forgetUnlessFound(id);
     SegmentedLog log = log(id);
     if (log != null) {
       holderOf(log).catalog().setAside(log, Reason.SUPERSEDED, expiry);
@@ -925,7 +953,6 @@ public final class DirectoryLogManager implements LogManager {
             throw new IOException(log.reason());
           }
         }
-        unreadable.addAll(opener.unreadable());
         for (Served other : directories) {
           if (other.runtime() != old) {
             DuplicateLogs.resolve(fresh, other.runtime(), /* isInUse= */ true);
@@ -938,6 +965,7 @@ public final class DirectoryLogManager implements LogManager {
         return;
       }
       unopened.values().removeIf(log -> log instanceof Refused refused && refused.runtime() == old);
+      unopened.values().removeIf(log -> log instanceof Unnamed unnamed && unnamed.runtime() == old);
       unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));

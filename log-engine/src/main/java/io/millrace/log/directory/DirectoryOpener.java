@@ -14,7 +14,6 @@ import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.removal.InterruptedCopy;
 import io.millrace.log.removal.LogEraser;
 import io.millrace.log.removal.Occupant;
-import io.millrace.log.removal.SetAsideDirectory;
 import io.millrace.log.removal.SetAsideLogs;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.SegmentCheckpoint;
@@ -81,14 +80,6 @@ final class DirectoryOpener {
   /** Logs that could not be recovered, with the reason. */
   Map<TopicPartitionId, Refused> unopened() {
     return unopened;
-  }
-
-  /**
-   * Names of directories that could not be read and are in no checkpoint. Each may contain a log of
-   * that name.
-   */
-  Set<String> unreadable() {
-    return unreadable;
   }
 
   private Checkpoint readCheckpoint() throws IOException {
@@ -167,6 +158,7 @@ final class DirectoryOpener {
     journal.failures().keySet().stream()
         .filter(name -> !names.contains(name))
         .forEach(unreadable::add);
+    runtime.catalog().noteUnreadable(unreadable);
     findMissing(runtime, names);
     storage.syncDirectory("");
     if (!clean || !runtime.logs().stream().allMatch(log -> hasEntry(log.id()))) {
@@ -376,10 +368,7 @@ final class DirectoryOpener {
     boolean clean = lastStop == LastStop.CLEAN;
     long durableEnd = journal.durableEnds().getOrDefault(name, 0L);
     try {
-      SetAsideDirectory placeholder = runtime.catalog().setAsideLogs().forgetPlaceholder(id);
-      if (placeholder != null) { // the operator has repaired the id
-        storage.delete(placeholder.directory());
-      }
+      runtime.catalog().setAsideLogs().removePlaceholder(id); // the operator has repaired the id
       if (notRestored != null) {
         throw notRestored;
       }

@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -67,6 +68,9 @@ final class LogCatalog {
 
   /** Unfinished copies of logs in other directories. */
   private final ConcurrentHashMap<String, SegmentedLog> copies = new ConcurrentHashMap<>();
+
+  /** Names whose files could not be read at the start, and which no checkpoint entry describes. */
+  private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
   private final LogStorage storage;
   private final Clock clock;
@@ -154,15 +158,44 @@ final class LogCatalog {
     }
   }
 
-  /** Whether the path of a log may have a log's files without a readable topic id. */
+  void noteUnreadable(Set<String> names) {
+    unreadable.addAll(names);
+  }
+
+  /** Whether the start could not tell what is at the path of a log, and it is still there. */
+  boolean isUnreadable(TopicPartitionId id) {
+    return unreadable.contains(id.directoryName());
+  }
+
+  /** Whether the path of a log has a log's files without a readable topic id. */
+  boolean hasUnnamedLog(TopicPartitionId id) {
+    return isUnnamed(id.directoryName(), /* ifUnknown= */ false);
+  }
+
+  /** As {@link #hasUnnamedLog}, but also true if the files cannot be read. */
   boolean mayHaveUnnamedLog(TopicPartitionId id) {
-    String name = id.directoryName();
+    return isUnnamed(id.directoryName(), /* ifUnknown= */ true);
+  }
+
+  private boolean isUnnamed(String name, boolean ifUnknown) {
     try {
       return Occupant.of(storage, name).hasOnlyLogFiles()
           && PartitionMetadata.read(storage, name) == null;
     } catch (IOException e) {
-      return true;
+      return ifUnknown;
     }
+  }
+
+  /** Sets the files without a topic id aside, and creates an empty log in their place. */
+  SegmentedLog replaceUnnamed(TopicPartitionId id, LogConfig logConfig) {
+    checkRoomToRebuild(id.directoryName(), 0);
+    try {
+      setAsideLogs.removePlaceholder(id);
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException("cannot rebuild log " + id + ": " + e.getMessage(), e);
+    }
+    return create(id, logConfig);
   }
 
   /**
@@ -313,6 +346,7 @@ final class LogCatalog {
       TopicPartitionId other = PartitionMetadata.read(storage, name);
       if (other != null) {
         setAsideLogs.add(name, OffsetsCheckpoint.Entry.unknown(other), Reason.UNKNOWN, null);
+        unreadable.remove(name);
         return;
       }
       String aside = SetAsideDirectory.unusedName(storage, inTheWayOf);
@@ -323,6 +357,7 @@ final class LogCatalog {
           aside);
       storage.delete(AtomicFile.join(name, SetAsideNote.FILE));
       storage.rename(name, aside);
+      unreadable.remove(name);
       setAsideLogs.findAmong(List.of(aside));
     } catch (IOException e) { // not a disk failure: the path may be a mount point
       throw new LogStorageException(

@@ -31,6 +31,17 @@ sealed interface UnopenedLog {
     }
   }
 
+  /**
+   * Files without a readable topic id are at the log's path. They may belong to an earlier topic
+   * with this name, so they are never erased with the replica, and a rebuild sets them all aside.
+   */
+  record Unnamed(DirectoryRuntime runtime, String reason) implements UnopenedLog {
+    @Override
+    public boolean isDamaged() {
+      return runtime.isOnline();
+    }
+  }
+
   /** The log was probably in a data directory that is missing. */
   record Lost() implements UnopenedLog {
     @Override

@@ -226,14 +226,13 @@ public final class SetAsideLogs {
         && !LogRecovery.hasRecords(storage, log.directory());
   }
 
-  /** Returns the placeholder that it has taken off the list, or null if the log has none. */
-  public @Nullable SetAsideDirectory forgetPlaceholder(TopicPartitionId id) throws IOException {
+  /** Does nothing if the log has no placeholder. */
+  public void removePlaceholder(TopicPartitionId id) throws IOException {
     SetAsideDirectory log = get(id);
-    if (log == null || !hasPlaceholder(id)) {
-      return null;
+    if (log != null && hasPlaceholder(id)) {
+      remove(log);
+      storage.delete(log.directory());
     }
-    remove(log);
-    return log;
   }
 
   /** The metadata has the name of a deleted topic too, so its note is not worth a flush. */
