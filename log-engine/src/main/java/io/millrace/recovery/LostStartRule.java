@@ -4,9 +4,9 @@ import io.millrace.api.Internal;
 import java.util.Set;
 
 /**
- * Decides about a replica whose only damage is that its oldest segments are missing. An operator
- * may have removed them everywhere to make room, or one disk may have lost them. The replica can
- * still take new records, so it stays in service until the other replicas show which is the case.
+ * Decides about a leader whose only damage is that its oldest segments are missing. An operator may
+ * have removed them everywhere to make room, or one disk may have lost them. The replica can still
+ * take new records, so it stays in service until the other replicas show which is the case.
  */
 @Internal
 public final class LostStartRule {
@@ -42,12 +42,5 @@ public final class LostStartRule {
       return hasRoom ? Step.REBUILD : Step.WAIT;
     }
     return mayAdvance && !others.contains(Copy.POSSIBLE) ? Step.ADVANCE_START : Step.WAIT;
-  }
-
-  /**
-   * @param leaderHasThem whether the leader has had time for its own step, and has taken none
-   */
-  public static Step ofFollower(boolean leaderHasThem, boolean hasRoom) {
-    return leaderHasThem && hasRoom ? Step.REBUILD : Step.WAIT;
   }
 }

@@ -21,15 +21,4 @@ class LostStartRuleTest {
       assertThat(step == Step.REBUILD).isEqualTo(hasRoom && others.contains(Copy.ELECTABLE));
     }
   }
-
-  @ParameterizedTest
-  @CsvSource({
-    "true, true, REBUILD",
-    "true, false, WAIT",
-    "false, true, WAIT",
-    "false, false, WAIT"
-  })
-  void follower_leavesOnlyForARebuildThatCanEnd(boolean leaderHasThem, boolean hasRoom, Step step) {
-    assertThat(LostStartRule.ofFollower(leaderHasThem, hasRoom)).isEqualTo(step);
-  }
 }

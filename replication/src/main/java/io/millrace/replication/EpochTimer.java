@@ -24,6 +24,11 @@ final class EpochTimer {
     return hasLasted(state.leaderEpoch(), 1);
   }
 
+  /** Lets the time count from the next call. */
+  void restart() {
+    epoch = Integer.MIN_VALUE;
+  }
+
   /**
    * The time counts from the first call with this epoch.
    *

@@ -7,6 +7,7 @@ import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.recovery.LostStartRule;
 import io.millrace.recovery.LostStartRule.Copy;
 import io.millrace.recovery.LostStartRule.Step;
@@ -29,15 +30,18 @@ final class LostStarts {
 
   private final ReplicaContext context;
   private final LogManager logs;
+  private final FetcherSource leaders;
   private final Map<TopicPartitionId, Long> freeBytes = new HashMap<>();
 
-  LostStarts(ReplicaContext context, LogManager logs) {
+  LostStarts(ReplicaContext context, LogManager logs, FetcherSource leaders) {
     this.context = context;
     this.logs = logs;
+    this.leaders = leaders;
   }
 
   /**
-   * Moves the log start if that is due. The caller starts a rebuild.
+   * Moves the log start, or takes a follower out of service, if that is due. The caller starts the
+   * rebuild of a leader.
    *
    * @param lostEnd the first offset after the missing segments
    */
@@ -47,11 +51,15 @@ final class LostStarts {
       partition.dropLocalCopiesBefore(lostEnd);
       return Step.WAIT;
     }
+    if (state.leader() != context.nodeId()) {
+      if (isFollowersTurn(open, state) && hasRoom(partition.log())) {
+        open.unchanged().restart();
+        rebuildIfLeaderIsIntact(partition, state);
+      }
+      return Step.WAIT;
+    }
     long end = endOfOldestPart(partition, state, lostEnd);
-    Step step =
-        state.leader() == context.nodeId()
-            ? ofLeader(partition, state, end)
-            : ofFollower(open, state);
+    Step step = ofLeader(partition, state, end);
     if (step == Step.ADVANCE_START) {
       skipOnceNoted(partition, state, end);
     }
@@ -133,16 +141,34 @@ final class LostStarts {
     return state.isr().contains(follower.replicaId()) ? Copy.ELECTABLE : Copy.POSSIBLE;
   }
 
-  private Step ofFollower(Open open, PartitionImage state) {
-    PartitionLog log = open.partition().log();
-    // Each follower waits for a different time, so that they do not leave service together.
+  /** Each follower waits for a different time, so that they do not leave service together. */
+  private boolean isFollowersTurn(Open open, PartitionImage state) {
     int turn = 1 + Math.max(0, state.replicas().indexOf(context.nodeId()));
-    boolean leaderHasThem =
-        state.hasLeader()
-            && !state.remote().hasRecords() // a leader that has the records will upload them
-            && state.isr().containsAll(state.replicas())
-            && open.unchanged().hasLasted(state.partitionEpoch(), turn);
-    return LostStartRule.ofFollower(leaderHasThem, hasRoom(log));
+    return state.hasLeader()
+        && state.isr().containsAll(state.replicas())
+        && open.unchanged().hasLasted(state.partitionEpoch(), turn);
+  }
+
+  /**
+   * A rebuild from a leader that lacks the same records could never end. Such a leader confirms
+   * nothing, so it is asked again after another turn.
+   */
+  private void rebuildIfLeaderIsIntact(ReplicatedPartition partition, PartitionImage state) {
+    TopicPartitionId id = partition.id();
+    leaders
+        .confirmEpoch(state.leader(), id, state.leaderEpoch(), -1)
+        .handle(
+            TaskFailures.reportingBugs(
+                (answer, failure) -> failure == null && answer.error() == ErrorCode.NONE))
+        .thenAccept(
+            isIntact -> {
+              PartitionImage now =
+                  context.image().get().topics().partition(id.topicId(), id.partition());
+              if (isIntact && now != null && now.partitionEpoch() == state.partitionEpoch()) {
+                partition.takeOutOfService("its data is damaged: " + partition.log().damage());
+              }
+            })
+        .exceptionally(TaskFailures::reportIfBug);
   }
 
   /** A rebuild copies the log again, and the missing part is assumed to be as large as the rest. */

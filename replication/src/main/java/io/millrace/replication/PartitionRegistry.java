@@ -97,7 +97,7 @@ public final class PartitionRegistry implements ImageListener {
             () -> applied,
             id -> applyIfAssigned(id, true)); // a replica that has come back starts empty
     this.expiringLogs = new ExpiringLogs(context, logs, states);
-    this.repairs = new ReplicaRepairs(context, logs, states, this::replace);
+    this.repairs = new ReplicaRepairs(context, logs, states, fetcherSource, this::replace);
     this.directoryMoves =
         new DirectoryMoves(
             context,

@@ -27,6 +27,7 @@ final class ReplicaRepairs {
   private final ReplicaContext context;
   private final LogManager logs;
   private final ReplicaStates states;
+  private final FetcherSource leaders;
   private final BiConsumer<PartitionLog, PartitionImage> serve;
 
   /**
@@ -36,16 +37,18 @@ final class ReplicaRepairs {
       ReplicaContext context,
       LogManager logs,
       ReplicaStates states,
+      FetcherSource leaders,
       BiConsumer<PartitionLog, PartitionImage> serve) {
     this.context = context;
     this.logs = logs;
     this.states = states;
+    this.leaders = leaders;
     this.serve = serve;
   }
 
   /** Takes the next step for each damaged replica. */
   void advance(MetadataImage image) {
-    LostStarts lostStarts = new LostStarts(context, logs);
+    LostStarts lostStarts = new LostStarts(context, logs, leaders);
     for (Open open : states.all(Open.class)) {
       String damage = open.partition().log().damage();
       if (damage == null) {

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks a leader where an epoch ends in its log, on behalf of a replica that has moved away. */
+/** Asks a leader where an epoch ends in its log, before a replica gives up its own copy. */
 record EpochConfirmations(int nodeId)
     implements BrokerCalls.Form<EpochConfirmations.Question, EpochLookup> {
 
