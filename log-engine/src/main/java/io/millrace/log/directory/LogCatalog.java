@@ -642,8 +642,7 @@ final class LogCatalog {
     eraser.markAsGone(log.id());
     setAsideLogs.add(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED, null);
     checkpointer.write(checkpointer.gather(logs(), copies()));
-    storage.delete(LogEraser.deletedName(log.id()));
-    storage.syncDirectory("");
+    eraser.unmark(log.id());
   }
 
   /**

@@ -194,7 +194,7 @@ public final class LogEraser {
 
   /** Call when the log of {@link #markAsGone} is no longer part of new checkpoints. */
   public void unmarkAfterCheckpoint(TopicPartitionId id) {
-    beginLeaving(id.directoryName());
+    beginErasing(id);
     removeAfterCheckpoint(id);
   }
 
@@ -268,9 +268,14 @@ public final class LogEraser {
   }
 
   private void removeEmptied(TopicPartitionId id) throws IOException {
+    unmark(id);
+    endErasing(id);
+  }
+
+  /** Removes the empty directory of a log that the durable checkpoint no longer names. */
+  public void unmark(TopicPartitionId id) throws IOException {
     storage.delete(deletedName(id));
     storage.syncDirectory("");
-    endErasing(id);
   }
 
   private CompletableFuture<Void> failure(TopicPartitionId id, IOException cause) {
