@@ -76,7 +76,7 @@ class ErasureRulesTest {
             "TailCopy.step", // its own unfinished copy
             "Salvage.run", // the same
             "FileProbe.canCreateFiles", // its own empty files
-            "DirectoryOpener.recover", // a placeholder without records
+            "SetAsideLogs.removePlaceholder", // a placeholder without records
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "SetAsideLogs.moveBack", // the rest remove single files
             "DirectoryOpener.resumeFromLastStop",
