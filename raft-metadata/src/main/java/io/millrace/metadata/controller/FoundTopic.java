@@ -4,21 +4,27 @@ import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportLogs.Use;
 import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** What the reports of all brokers say about one topic id after a recovery. */
 final class FoundTopic {
-  /** How likely it is that a topic was in use when the quorum was lost, in rising order. */
+  /** How likely it is that a topic had a name when the quorum was lost, in rising order. */
   enum Evidence {
     NO_LOGS,
     DELETED,
     /** The logs may be in use, or be left over from a deletion that their brokers have missed. */
     DOUBTFUL,
+    /** The logs were in use, but the topic had been undeleted under another name. */
+    RENAMED,
     /** There are no logs, but a broker that should have one has not reported. */
     NOT_REPORTED,
     /** Some brokers have missed a deletion, or the others have missed the undelete. */
@@ -26,10 +32,14 @@ final class FoundTopic {
     IN_USE
   }
 
+  /** What one broker has reported. */
+  private record Part(ReportLogs.Topic topic, Map<Integer, LogEnd> ends) {}
+
+  private final List<Part> parts = new ArrayList<>();
+  private final Set<String> names = new TreeSet<>();
   private final Set<Use> uses = new HashSet<>();
   private final Map<Integer, LogEnd> undeletedEnds = new HashMap<>();
   private final Map<Integer, LogEnd> deletedEnds = new HashMap<>();
-  private String name = "";
   private long newestMs;
 
   static Map<Uuid, FoundTopic> in(Collection<ReportLogs> reports) {
@@ -59,23 +69,41 @@ final class FoundTopic {
   }
 
   private void add(ReportLogs.Topic topic, Map<Integer, LogEnd> ends) {
+    parts.add(new Part(topic, ends));
     uses.add(topic.use());
-    name = name.isEmpty() ? topic.name() : name;
+    if (!topic.name().isEmpty()) {
+      names.add(topic.name());
+    }
     newestMs = Math.max(newestMs, topic.newestMs());
     Map<Integer, LogEnd> newest = topic.use() == Use.DELETED ? deletedEnds : undeletedEnds;
     ends.forEach((index, end) -> newest.merge(index, end, (a, b) -> a.isBetterThan(b) ? a : b));
   }
 
-  /** Empty if no broker knows the name. */
+  /** The likeliest of the names that the logs have. Empty if no broker knows any. */
   String name() {
-    return name;
+    return names.stream().max(Comparator.comparing(this::evidence)).orElse("");
   }
 
   long newestMs() {
     return newestMs;
   }
 
-  Evidence evidence() {
+  /** A topic must be deleted to get another name, so logs with another name count as deleted. */
+  Evidence evidence(String name) {
+    Evidence underAnyName = evidenceUnderAnyName();
+    if (underAnyName.compareTo(Evidence.RENAMED) < 0 || Set.of(name).containsAll(names)) {
+      return underAnyName;
+    }
+    FoundTopic named = new FoundTopic();
+    for (Part part : parts) {
+      ReportLogs.Topic topic = part.topic();
+      boolean fits = topic.name().isEmpty() || topic.name().equals(name);
+      named.add(fits ? topic : new ReportLogs.Topic("", Use.DELETED, List.of(), 0), part.ends());
+    }
+    return Collections.max(List.of(named.evidenceUnderAnyName(), Evidence.RENAMED));
+  }
+
+  private Evidence evidenceUnderAnyName() {
     if (uses.isEmpty()) {
       return Evidence.NO_LOGS;
     }

@@ -109,7 +109,7 @@ final class RecoveredTopics {
               && !image.topics().isPurged(id)) {
             byName
                 .computeIfAbsent(topic.name(), name -> new ArrayList<>())
-                .add(new Candidate(id, Known.NOT, topic.evidence(), topic.newestMs()));
+                .add(new Candidate(id, Known.NOT, topic.evidence(topic.name()), topic.newestMs()));
           }
         });
     for (TopicImage topic : image.topics().byName()) {
@@ -126,7 +126,8 @@ final class RecoveredTopics {
 
   private Evidence evidenceOfLive(TopicImage topic, List<Candidate> rivals) {
     FoundTopic logs = logsOf(topic.id());
-    if (logs.evidence() == Evidence.NO_LOGS) {
+    Evidence evidence = logs.evidence(topic.name());
+    if (evidence == Evidence.NO_LOGS) {
       boolean allReported =
           topic.partitions().stream()
               .allMatch(state -> reports.keySet().containsAll(state.replicas()));
@@ -136,11 +137,11 @@ final class RecoveredTopics {
     // logs.
     boolean mayBeCreatedAgain =
         notes.adoptsTopics()
-            && logs.evidence() == Evidence.IN_USE
+            && evidence == Evidence.IN_USE
             && !logs.hasRecords()
             && rivals.stream()
                 .anyMatch(one -> one.known() == Known.NOT && logsOf(one.id()).hasRecords());
-    return mayBeCreatedAgain ? Evidence.DOUBTFUL : logs.evidence();
+    return mayBeCreatedAgain ? Evidence.DOUBTFUL : evidence;
   }
 
   /** Only later records prove an undelete. Open logs may be on brokers that missed the deletion. */
@@ -151,9 +152,9 @@ final class RecoveredTopics {
             .anyMatch(state -> logs.wasWrittenAfter(state.partition(), state.leaderEpoch()));
     Evidence evidence =
         wasWritten
-            ? logs.evidence()
-            : switch (logs.evidence()) {
-              case IN_USE, DOUBTFUL -> Evidence.DOUBTFUL;
+            ? logs.evidence(topic.name())
+            : switch (logs.evidence(topic.name())) {
+              case IN_USE, RENAMED, DOUBTFUL -> Evidence.DOUBTFUL;
               default -> Evidence.DELETED;
             };
     return new Candidate(topic.id(), Known.AS_DELETED, evidence, logs.newestMs());

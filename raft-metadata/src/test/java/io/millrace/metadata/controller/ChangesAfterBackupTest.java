@@ -100,6 +100,20 @@ class ChangesAfterBackupTest {
             "t deleted until purged",
             "t [1] led by 1"),
         row(
+            "undeleted under another name",
+            c -> c.topic("t", 1).deleted("t").renamedLog(1, "t", "u"),
+            "t deleted until purged",
+            "t [1] led by 1"),
+        row(
+            "undeleted under another name, and recreated",
+            c -> c.topic("t#1", 1).deleted("t#1").renamedLog(1, "t#1", "u").log(2, "t#2", OPEN, 5),
+            "t#1 deleted until purged",
+            "t#1 deleted until purged; t#2 [2] led by 2"),
+        row(
+            "recreated, and its former self undeleted under another name",
+            c -> c.topic("t#1", 1).renamedLog(1, "t#1", "u").log(2, "t#2", OPEN, 5),
+            "t#1 deleted until purged; t#2 [2] led by 2"),
+        row(
             "recreated",
             c -> c.topic("t#1", 1).log(1, "t#1", DELETED, 9).log(1, "t#2", OPEN, 5),
             "t#1 deleted until purged; t#2 [1] led by 1"),
@@ -339,6 +353,15 @@ class ChangesAfterBackupTest {
 
     assertThat(cluster.comparisons()).isEqualTo(2);
     assertThat(cluster.topics()).endsWith("z [1] led by 1");
+  }
+
+  @Test
+  void adoptedTopic_getsTheNameThatWasInUse_ifABrokerHasMissedItsUndelete() {
+    var cluster = new RecoveredCluster().log(1, "t", DELETED, 5).renamedLog(2, "t", "u");
+
+    cluster.recover(true, Set.of(), 1, 2, 3);
+
+    assertThat(cluster.image().topics().idsByName().get("u")).isEqualTo(cluster.id("t"));
   }
 
   @Test

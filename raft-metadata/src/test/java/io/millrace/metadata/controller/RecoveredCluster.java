@@ -121,6 +121,13 @@ final class RecoveredCluster {
     return log(broker, label, Use.OPEN, 0, new LogEnd(epoch, end), 0);
   }
 
+  /** A log of a topic that was undeleted under another name, with the newest record of all. */
+  RecoveredCluster renamedLog(int broker, String label, String name) {
+    log(broker, label, Use.OPEN, 0, new LogEnd(4, 20), 0);
+    disk(broker).topics.put(id(label), new ReportLogs.Topic(name, Use.OPEN, List.of(), 1_000));
+    return this;
+  }
+
   RecoveredCluster diverged(int broker) {
     disk(broker).diverged = true;
     return this;
