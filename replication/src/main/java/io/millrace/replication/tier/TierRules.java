@@ -46,9 +46,12 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
     }
     LocalSegment first = local.get(0);
     long newestMs = Math.max(first.newestMs(), first.modifiedMs());
-    Extent all =
-        new Extent("", false, startOffset, remote.endOffset(), remote.bytes(), -1, newestMs);
-    return startAfterRetention(List.of(all), remote.endOffset(), startOffset, unfinishedFrom);
+    // After a recovery of the quorum, the records before the local log can be in the store although
+    // the metadata list no uploads. A later start would delete them too.
+    long start = remote.hasRecords() ? startOffset : Math.max(0, remote.startOffset());
+    long end = Math.max(remote.endOffset(), startOffset);
+    Extent all = new Extent("", false, start, end, remote.bytes(), -1, newestMs);
+    return Math.max(startOffset, startAfterRetention(List.of(all), end, start, unfinishedFrom));
   }
 
   private long startAfterRetention(

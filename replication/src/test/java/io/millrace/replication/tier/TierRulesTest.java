@@ -148,6 +148,22 @@ class TierRulesTest {
   }
 
   @Test
+  void withoutAManifest_recordsBeforeTheLocalLogCountAsUploads_evenIfTheMetadataListNone()
+      throws IOException {
+    // The first segment has old timestamps, but was written only 50 ms ago.
+    local = List.of(new Segment(20, 100, 800, 950), new Segment(30, 100, 900, 950));
+    RemoteLog outdated = new RemoteLog(1, "m", 10, 10, 0, 0);
+
+    assertThat(rules(150, NONE).startWithoutManifest(RemoteLog.NONE, 20, ALL_FINISHED))
+        .isEqualTo(20);
+    assertThat(rules(150, NONE).startWithoutManifest(outdated, 20, ALL_FINISHED)).isEqualTo(20);
+    assertThat(rules(49, NONE).startWithoutManifest(outdated, 20, ALL_FINISHED)).isEqualTo(40);
+    assertThat(rules(NONE, 100).startWithoutManifest(outdated, 20, ALL_FINISHED)).isEqualTo(30);
+    assertThat(rules(150, NONE).startWithoutManifest(outdated.startingAt(20), 20, ALL_FINISHED))
+        .isEqualTo(30);
+  }
+
+  @Test
   void upload_takesOnlySettledAndStableSegmentsThatHaveNotExpired() throws IOException {
     assertThat(due(29, 40, false)).containsExactly(20L, 30L);
     assertThat(due(30, 40, false)).containsExactly(30L);
