@@ -323,20 +323,33 @@ final class ClusterLife implements RecordModel.Brokers {
   }
 
   private void undeleteEverything() {
-    for (int attempt = 0; attempt < 10; attempt++) {
-      awaitMovedLogs();
-      List<KeptTopic> kept =
-          changes.keptTopics().stream()
-              .filter(topic -> !model.mayBePurged(topic.topicId()))
-              .toList();
-      if (kept.isEmpty()) {
-        return;
-      }
+    Set<Uuid> tried = new HashSet<>();
+    List<KeptTopic> kept = topicsToUndelete();
+    for (int attempt = 0; attempt < 10 && !kept.isEmpty(); attempt++) {
+      kept.forEach(topic -> tried.add(topic.topicId()));
       kept.forEach(changes::undeleteUnderNewName);
       kept.forEach(topic -> operator.repairWhatBlocksUndelete(topic.topicId()));
       repair();
+      kept = topicsToUndelete();
     }
-    throw violated("everyLogCanBeUndeleted", changes.keptTopics().toString());
+    // Each new topic can make balancing move a leader, which sets its uncommitted records aside.
+    // If such a log has a record that is owed, the check of the missing records fails.
+    List<KeptTopic> left =
+        kept.stream().filter(one -> tried.contains(one.topicId()) || !isPrecaution(one)).toList();
+    if (!left.isEmpty()) {
+      throw violated("everyLogCanBeUndeleted", left.toString());
+    }
+  }
+
+  private List<KeptTopic> topicsToUndelete() {
+    awaitMovedLogs();
+    return changes.keptTopics().stream()
+        .filter(topic -> !model.mayBePurged(topic.topicId()))
+        .toList();
+  }
+
+  private static boolean isPrecaution(KeptTopic topic) {
+    return topic.superseded() && topic.purgeMs() != Long.MAX_VALUE;
   }
 
   /** Such a log can be undeleted only after its broker has compared it with the leader's. */
