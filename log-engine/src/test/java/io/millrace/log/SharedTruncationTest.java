@@ -13,6 +13,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -105,6 +106,26 @@ final class SharedTruncationTest {
     assertThat(fixture.manager.damagedLogs()).isEmpty();
     for (PartitionLog log : logs) {
       assertThat(fixture.manager.getOrCreate(log.id(), fixture.config).logEndOffset()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void checkpointsThatAreAskedForWhileTheDiskIsBusy_shareOneWrite() {
+    List<PartitionLog> logs = logs(50);
+    List<PartitionLog> stored = new ArrayList<>();
+
+    for (PartitionLog log : logs) {
+      log.setHighWatermark(3);
+      log.storeLogStart(() -> stored.add(log));
+      ManualLoop.runAll(fixture.appendLoop);
+    }
+    runLoops();
+
+    assertThat(stored).isEqualTo(logs);
+    assertThat(checkpoints).isOne();
+    fixture.crashAndReopen();
+    for (PartitionLog log : logs) {
+      assertThat(fixture.manager.getOrCreate(log.id(), fixture.config).highWatermark()).isEqualTo(3);
     }
   }
 

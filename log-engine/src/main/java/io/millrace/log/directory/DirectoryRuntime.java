@@ -492,8 +492,9 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   public void checkpointSoon(Runnable then) {
     awaitingCheckpoint.add(then);
     if (awaitingCheckpoint.size() == 1) {
-      // One request often names many partitions. They share the checkpoint.
-      appendLoop.schedule(this::writeAwaitedCheckpoint, 0);
+      // A checkpoint lists every log. All that ask while the flush loop finishes its earlier work
+      // share the next one, or thousands of checkpoints could queue up there.
+      disk.run(() -> appendLoop.schedule(this::writeAwaitedCheckpoint, 0));
     }
   }
 
