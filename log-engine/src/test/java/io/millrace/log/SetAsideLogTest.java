@@ -10,6 +10,7 @@ import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.simulated.Batches;
+import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.protocol.Uuid;
 import io.millrace.testing.Seeds;
@@ -66,6 +67,33 @@ class SetAsideLogTest {
         step++;
       }
       assertThat(step).isGreaterThan(20);
+    }
+  }
+
+  @Test
+  void killWhileAnExpiryEnds_keepsTheNameAndTheIdOfTheLog() {
+    boolean died = true;
+    for (int step = 0; died; step++) {
+      LogFixture fixture = written();
+      fixture.log.takeOutOfService("moved");
+      fixture.manager.supersede(ID, new SetAsideLog.Expiry(ID.topicId(), LogFixture.EPOCH));
+      fixture.run();
+      TopicPartitionId listed = fixture.manager.expiringLogs().get(0).id();
+
+      fixture.disk.dieAfter(step);
+      try {
+        fixture.manager.cancelExpiry(listed);
+      } catch (SimulatedStorage.Dead e) {
+        assertThat(fixture.disk.hasDied()).isTrue();
+      }
+      died = fixture.disk.hasDied();
+      fixture.disk.kill();
+      fixture.reopenDirectory();
+
+      assertThat(fixture.manager.setAsideLogs())
+          .as("after step %s", step)
+          .extracting(SetAsideLog::id, SetAsideLog::records)
+          .containsExactly(tuple(listed, 2L));
     }
   }
 

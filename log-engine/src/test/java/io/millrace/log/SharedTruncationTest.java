@@ -13,7 +13,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -125,7 +124,8 @@ final class SharedTruncationTest {
     assertThat(checkpoints).isOne();
     fixture.crashAndReopen();
     for (PartitionLog log : logs) {
-      assertThat(fixture.manager.getOrCreate(log.id(), fixture.config).highWatermark()).isEqualTo(3);
+      assertThat(fixture.manager.getOrCreate(log.id(), fixture.config).highWatermark())
+          .isEqualTo(3);
     }
   }
 

@@ -87,7 +87,9 @@ public record SetAsideNote(
     }
   }
 
-  private static @Nullable SetAsideNote parse(String line) {
+  private static @Nullable SetAsideNote parse(String content) {
+    // After a crash, the end of an earlier, longer note can follow the line.
+    String line = content.substring(0, content.indexOf('\n') + 1);
     String text = line.substring(0, Math.max(0, line.lastIndexOf(' ')));
     String[] fields = text.split(" ");
     if (!line.equals(withChecksum(text)) || fields.length < 10) {
