@@ -20,6 +20,7 @@ import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.producer.ReplayedProducers;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionChange;
@@ -139,6 +140,15 @@ final class TieredCluster implements AutoCloseable {
   void elect(int id) {
     setState(state().next(id, List.of(id)).withoutEligible(any -> true));
     pass(0);
+  }
+
+  /** The quorum is recovered from metadata with these uploads, and broker 1 is elected. */
+  void recoverWith(RemoteLog remote) {
+    hold = StorageHold.RECOVERY;
+    setState(
+        new PartitionImage(0, List.of(1, 2, 3), state().isr(), 1, 100, 100)
+            .withRemote(remote)
+            .withLoss(Loss.NONE.possibleBefore(100)));
   }
 
   /** The metadata go back to before the first upload. */

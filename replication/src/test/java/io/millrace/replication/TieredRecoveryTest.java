@@ -3,7 +3,9 @@ package io.millrace.replication;
 import static io.millrace.replication.TieredCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.StorageHold;
@@ -85,6 +87,26 @@ class TieredRecoveryTest {
                 .audit(AuditDepth.LISTING)
                 .contradicts(cluster.latestInStore(), cluster.leader().log()))
         .isFalse();
+  }
+
+  @Test
+  void logOfAnotherHistory_isSetAside_althoughItsEpochIsThatOfTheUploads() {
+    upload(5);
+    RemoteLog uploads = cluster.state().remote();
+    cluster.restartWith(RemoteLog.NONE, 0);
+    cluster.produce("b", 7);
+    cluster.start(2).catchUp();
+
+    cluster.recoverWith(uploads);
+    cluster.pass(5);
+    cluster.pass(5);
+    cluster.broker(2).catchUp();
+
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 4));
+    assertThat(cluster.broker(1).logs.setAsideLogs())
+        .extracting(SetAsideLog::startOffset, SetAsideLog::endOffset)
+        .containsExactly(tuple(0L, 7L));
+    assertThat(cluster.broker(2).replica().log().logStartOffset()).isEqualTo(4);
   }
 
   @Test

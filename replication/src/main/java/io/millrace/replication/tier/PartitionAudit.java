@@ -2,13 +2,9 @@ package io.millrace.replication.tier;
 
 import io.millrace.api.Internal;
 import io.millrace.log.AbortedTransaction;
-import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerHistory;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.protocol.record.RecordBatch;
-import io.millrace.protocol.record.Records;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -106,52 +102,19 @@ public final class PartitionAudit {
   }
 
   /**
-   * Whether the log and the store have different batches at the last offset that both have. Epochs
-   * cannot show this, because metadata that have gone back in time use the same epochs again. A
-   * local batch that cannot be read counts as different.
+   * Whether the log and the store have different batches at the last offset that both have. A local
+   * batch that cannot be read counts as different.
    */
   @Internal
   public boolean contradicts(Manifest manifest, PartitionLog log) {
-    long offset = Math.min(manifest.endOffset(), log.logEndOffset()) - 1;
-    List<Extent> extents = Extent.from(manifest.extents(), offset);
-    if (offset < localStartOf(log) || extents.isEmpty()) {
-      return false;
-    }
-    Extent segment = Extent.from(objects.segments(extents.get(0)).join(), offset).get(0);
-    SegmentIndex index = objects.index(segment).join();
-    List<SegmentIndex.Block> blocks = index.blocksFrom(offset, 1);
-    if (blocks.isEmpty()) {
-      return false;
-    }
-    var range = new RemoteRange(objects.records(segment), index, blocks, List.of(), List.of());
-    ByteBuffer uploaded = objects.download(segment, range.position(), range.length()).join();
-    LogRead read = log.read(offset, 1, Long.MAX_VALUE, true);
-    if (read instanceof LogRead.Failed) {
-      return true;
-    }
-    Records local = read.asRecords();
-    try {
-      RecordBatch ours = batchAt(offset, local.toHeap().batches());
-      RecordBatch theirs = batchAt(offset, range.intactBatches(uploaded));
-      return ours != null && theirs != null && ours.crc() != theirs.crc();
-    } finally {
-      local.release();
-    }
+    return UploadComparison.run(objects, manifest, log, Runnable::run).join()
+        != UploadComparison.Result.COMPATIBLE;
   }
 
   /** The first offset that a log still has. Its oldest segments may be missing. */
   @Internal
   public static long localStartOf(PartitionLog log) {
     return Math.max(log.logStartOffset(), log.lostStartEnd());
-  }
-
-  private static @Nullable RecordBatch batchAt(long offset, Iterable<RecordBatch> batches) {
-    for (RecordBatch batch : batches) {
-      if (batch.baseOffset() <= offset && offset <= batch.lastOffset()) {
-        return batch;
-      }
-    }
-    return null;
   }
 
   /** Whether the producers at the end of a manifest have used transactions. */

@@ -66,6 +66,9 @@ public final class PartitionTier {
 
   private boolean isCheckingMark;
 
+  /** Whether {@link #requireSameHistory} has compared the log with the uploads. */
+  private volatile boolean isCompared;
+
   /**
    * Ends the wait for a newer manifest after a recovery of the quorum; null until that wait begins.
    */
@@ -192,9 +195,11 @@ public final class PartitionTier {
       return fetchOffset <= now.startOffset() && running != null && !running.isFailing();
     }
     // The logs may diverge before the leader's local start, where it has no epochs to compare.
-    return !inSync
-        && lastEpoch != now.lastEpoch()
-        && lastEpoch < log.localTier().epochAt(localStart);
+    // After a recovery, a log that must be truncated may differ even within the same epoch.
+    boolean mayDiffer =
+        (!inSync && lastEpoch != now.lastEpoch())
+            || (context.isRecovered() && fetchOffset > now.endOffset());
+    return mayDiffer && lastEpoch < log.localTier().epochAt(localStart);
   }
 
   /** Removes uploaded segments, and lets a leader upload the others soon. */
@@ -220,6 +225,7 @@ public final class PartitionTier {
       isCheckingMark = true;
       objects
           .ensureMarked(now.manifest())
+          .thenCompose(marked -> requireSameHistory())
           .whenCompleteAsync(
               (done, failure) -> {
                 isCheckingMark = false;
@@ -324,7 +330,7 @@ public final class PartitionTier {
 
   /**
    * Asks the store for what this replica needs to lead. Completes on the append loop, with the last
-   * step. Repeat it if it fails.
+   * step. Repeat it if it fails, unless an {@link OtherHistoryException} makes the log useless.
    */
   public CompletableFuture<Runnable> prepareLeadership() {
     CompletableFuture<Void> current =
@@ -355,6 +361,12 @@ public final class PartitionTier {
     CompletableFuture<Void> attempt = wait.copy();
     objects
         .requireNoCommitAfter(remote.sequence())
+        .thenComposeAsync(
+            current ->
+                continuesUploaded()
+                    ? requireSameHistory()
+                    : CompletableFuture.completedFuture(null),
+            loop)
         .whenCompleteAsync(
             (done, failure) -> {
               if (failure == null) {
@@ -367,6 +379,30 @@ public final class PartitionTier {
             loop)
         .exceptionally(TaskFailures::reportIfBug);
     return attempt;
+  }
+
+  /**
+   * A recovery can combine the log of one history with the uploads of another. Fails with an {@link
+   * OtherHistoryException} in that case. Any thread.
+   */
+  CompletableFuture<Void> requireSameHistory() {
+    RemoteLog now = remote;
+    if (isCompared || !context.isRecovered() || !now.hasRecords()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Executor disk = context.slotsOf(log.appendLoop()).threads();
+    return objects
+        .manifestOf(now)
+        .thenCompose(manifest -> UploadComparison.run(objects, manifest, log, disk))
+        .thenAccept(
+            result -> {
+              if (result == UploadComparison.Result.DIFFERENT) {
+                throw new OtherHistoryException(
+                    "the log and the store have different records before offset "
+                        + now.endOffset());
+              }
+              isCompared = true;
+            });
   }
 
   /** Whether the log reaches the end of the uploaded records, and agrees with them. */

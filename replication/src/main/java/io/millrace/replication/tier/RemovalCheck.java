@@ -29,7 +29,8 @@ record RemovalCheck(PartitionTier tier) implements LocalTier.StoreCheck {
                         manifest ->
                             tier.objects
                                 .ensureMarked(manifest.name())
-                                .thenApply(marked -> manifest))
+                                .thenCompose(marked -> tier.requireSameHistory())
+                                .thenApply(same -> manifest))
                     .thenCompose(manifest -> look(manifest.extents(), reached, to)))
         .handleAsync(
             TaskFailures.reportingBugs(
