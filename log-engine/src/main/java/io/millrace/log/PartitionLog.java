@@ -503,6 +503,15 @@ public interface PartitionLog {
   /** The newest leader epoch in this log, or -1. */
   int latestEpoch();
 
+  /**
+   * The leader epoch of the last record before an offset; -1 if it is not known. A log whose start
+   * has passed all its records still knows that of the last one.
+   */
+  @Internal
+  default int epochBefore(long offset) {
+    return localTier().epochAt(offset - 1);
+  }
+
   /** Sets the first record to which the {@link QueueHold} applies; 0 until then. Any thread. */
   default void keepUnfinishedFrom(long offset) {}
 

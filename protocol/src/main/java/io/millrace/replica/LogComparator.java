@@ -52,8 +52,8 @@ public final class LogComparator {
   }
 
   /**
-   * A log whose records are all uploaded or expired may know no epoch. Everything before its end
-   * was committed, so it counts with the newest epoch of the shorter logs.
+   * A log that has skipped to its leader's start may know no epoch. Everything before its end was
+   * committed, so it counts with the newest epoch of the shorter logs.
    */
   public static int epochOf(LogExtent log, Collection<LogExtent> all) {
     return log.lastEpoch() >= 0

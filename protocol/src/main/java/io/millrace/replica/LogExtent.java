@@ -8,7 +8,7 @@ import java.util.Map;
  * components go at the end. A broker of release 1.3.0 sends only the first four.
  *
  * @param end one past the last durable record
- * @param lastEpoch the leader epoch of that record; -1 if the log has no records
+ * @param lastEpoch the leader epoch of that record; -1 if that is not known
  * @param lastEpochStart where that epoch begins
  * @param highWatermark may be a few seconds old after a crash
  * @param start the first offset that the replica would serve, from either tier

@@ -227,7 +227,7 @@ final class Operator {
   }
 
   private static int lastEpoch(PartitionLog log) {
-    return log.localTier().epochAt(log.logEndOffset() - 1);
+    return log.epochBefore(log.logEndOffset());
   }
 
   private void useStrongerRemedy(HealthReport health) {

@@ -1,5 +1,6 @@
 package io.millrace.log.epoch;
 
+import io.millrace.api.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,6 +79,26 @@ public record LeaderEpochs(List<Start> starts) {
     List<Start> next = new ArrayList<>(starts.subList(holder, starts.size()));
     next.set(0, new Start(next.get(0).epoch(), startOffset));
     return new LeaderEpochs(next);
+  }
+
+  /** These epochs, preceded by an earlier record. Unchanged if its epoch does not fit. */
+  @Internal
+  public LeaderEpochs after(Start earlier) {
+    if (!starts.isEmpty() && starts.get(0).epoch() < earlier.epoch()) {
+      return this;
+    }
+    LeaderEpochs all = new LeaderEpochs(List.of(earlier));
+    for (Start start : starts) {
+      all = all.with(start.epoch(), start.offset());
+    }
+    return all;
+  }
+
+  /** An offset with the epoch that wrote it; null if that is not known. */
+  @Internal
+  public @Nullable Start at(long offset) {
+    int epoch = epochAt(offset);
+    return epoch < 0 ? null : new Start(epoch, offset);
   }
 
   /** The epoch that wrote an offset, or -1. */

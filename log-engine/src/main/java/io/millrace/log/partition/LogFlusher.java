@@ -96,6 +96,6 @@ final class LogFlusher {
     state.unit.producers(state.nextOffset, state.producers.encode(), state.segments);
     // The next start forgets an epoch without records, and does not rewrite the file. After a later
     // crash, that epoch would make the records that a follower has copied since look damaged.
-    state.unit.epochs(state.epochs.truncatedTo(state.nextOffset).encode());
+    state.unit.epochs(state.fileOf(state.epochs.truncatedTo(state.nextOffset)));
   }
 }

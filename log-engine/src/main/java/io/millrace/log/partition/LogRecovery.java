@@ -57,6 +57,7 @@ public final class LogRecovery {
   /**
    * A log as it was found. {@code segments} is never empty.
    *
+   * @param epochs those of an empty log may begin with its last record, before its start
    * @param damage the first damage that was found in flushed data, or null
    * @param gapBeforeEnd the first offset missing before the last batch, if nothing on disk confirms
    *     the base offset of that batch; else -1
@@ -296,7 +297,10 @@ public final class LogRecovery {
     if (!epochsKnown || hasOtherEpochs(logStart, logEnd)) {
       rebuildEpochs();
     }
-    epochs = epochs.truncatedTo(logEnd).startingAt(logStart);
+    // An empty log keeps the epoch of its last record, unless it has skipped to its start.
+    boolean endsWithRemovedRecord =
+        logStart == logEnd && StartMark.highestUpTo(logStart, names) < logStart;
+    epochs = epochs.truncatedTo(logEnd).startingAt(endsWithRemovedRecord ? logEnd - 1 : logStart);
     if (clean) {
       checkLastBatches();
     }

@@ -45,6 +45,14 @@ public final class LogState {
   volatile boolean isConfigured = true;
 
   volatile LeaderEpochs epochs;
+
+  /**
+   * The epoch and offset of the last record, from when the log start passed it. Without them, a
+   * comparison could not tell an empty log from an outdated one. Meaningless once the log has
+   * another end.
+   */
+  volatile LeaderEpochs.@Nullable Start lastRemoved;
+
   volatile String offlineReason = "";
   volatile boolean deleted;
 
@@ -137,7 +145,8 @@ public final class LogState {
     this.tail = tail;
     this.directory = id.directoryName();
     this.segments = new SegmentList(recovered.segments());
-    this.epochs = recovered.epochs();
+    this.epochs = recovered.epochs().startingAt(recovered.logStart());
+    this.lastRemoved = recovered.epochs().at(recovered.logStart() - 1);
     this.producers = recovered.producers();
     this.damage = recovered.damage();
     this.firstStoredOffset = LogRecovery.firstStoredOffset(recovered.segments());
@@ -183,7 +192,11 @@ public final class LogState {
   void startAt(long offset) {
     assert offset >= offsets.logStartAcquire() : "log start " + offset + " with " + offsets;
     offsets.releaseLastStable(Math.max(offsets.lastStableAcquire(), offset));
+    if (offset == nextOffset && offset > offsets.logStartAcquire()) {
+      lastRemoved = epochs.at(offset - 1);
+    }
     offsets.releaseLogStart(offset);
+    changeEpochs(epochs.startingAt(offset));
   }
 
   /**
@@ -288,8 +301,15 @@ public final class LogState {
   void changeEpochs(LeaderEpochs next) {
     if (!next.equals(epochs)) {
       epochs = next;
-      unit.epochs(next.encode());
+      unit.epochs(fileOf(next));
     }
+  }
+
+  /** The content of the file of the epochs. That of an empty log begins with its last record. */
+  byte[] fileOf(LeaderEpochs current) {
+    LeaderEpochs.Start last = lastRemoved;
+    return (last != null && last.offset() == nextOffset - 1 ? current.after(last) : current)
+        .encode();
   }
 
   /** Begins a new segment at the next offset; everything staged must be written. */

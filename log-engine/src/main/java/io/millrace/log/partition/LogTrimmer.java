@@ -119,6 +119,9 @@ final class LogTrimmer {
     long end = active.nextOffset();
     boolean cutsCommitted = end < state.offsets.highWatermarkAcquire();
     lowerOffsets(Math.min(state.offsets.logStartAcquire(), end), end);
+    if (end < formerStart) {
+      state.lastRemoved = null;
+    }
     state.changeEpochs(state.epochs.truncatedTo(end));
     boolean cutsSnapshot = removeSnapshots(end + 1, Long.MAX_VALUE);
     SegmentCheckpoint checkpoint = state.checkpoints.afterTruncation();
@@ -200,6 +203,7 @@ final class LogTrimmer {
     Segment active = Segment.create(state.storage, state.directory(), offset);
     state.segments.replace(List.of(active));
     state.storage.syncDirectory(state.directory());
+    state.lastRemoved = null;
     state.changeEpochs(LeaderEpochs.EMPTY);
     state.producers.clear();
     if (producers != null) {
@@ -274,7 +278,7 @@ final class LogTrimmer {
         fresh.segmentWritten(segment);
       }
     }
-    fresh.epochs(state.epochs.encode());
+    fresh.epochs(state.fileOf(state.epochs));
     state.unit = fresh;
     state.truncation.unitReplaced();
     if (removal != null) {
@@ -304,7 +308,6 @@ final class LogTrimmer {
         state.offsets.logStartAcquire(),
         start);
     state.startAt(start);
-    state.changeEpochs(state.epochs.startingAt(start));
     rollAfterDeletedDamage();
     removeExpired(state.clock.earliestMillis());
   }
@@ -468,7 +471,6 @@ final class LogTrimmer {
     if (expired > 0) {
       long start = Math.max(state.offsets.logStartAcquire(), segments.get(expired).baseOffset());
       state.startAt(start);
-      state.changeEpochs(state.epochs.startingAt(start));
       storeStart(start);
     }
   }

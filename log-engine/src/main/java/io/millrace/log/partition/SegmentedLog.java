@@ -1078,6 +1078,15 @@ public final class SegmentedLog implements PartitionLog {
     return end == null ? EpochEnd.UNKNOWN : new EpochEnd(end.epoch(), end.offset());
   }
 
+  @Internal
+  @Override
+  public int epochBefore(long offset) {
+    LeaderEpochs.Start removed = state.lastRemoved;
+    return removed != null && removed.offset() == offset - 1
+        ? removed.epoch()
+        : state.epochs.epochAt(offset - 1);
+  }
+
   @Override
   public int latestEpoch() {
     return state.epochs.latest();

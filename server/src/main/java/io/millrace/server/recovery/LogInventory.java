@@ -123,19 +123,12 @@ public final class LogInventory {
 
   private static LogExtent extentOf(PartitionLog log) {
     long end = log.logEndOffset();
-    int epoch = end == 0 ? -1 : epochOfLastRecord(log);
+    int epoch = log.epochBefore(end);
     long epochStart = epoch > 0 ? log.endOffsetForEpoch(epoch - 1).endOffset() : -1;
+    // An empty log may know the epoch of its last record.
+    long start = Math.min(log.logStartOffset(), epoch < 0 ? end : end - 1);
     return LogExtent.endingAt(epoch, end, log.damage() == null)
-        .with(Math.max(log.logStartOffset(), epochStart), log.highWatermark());
-  }
-
-  /** A leader notes its epoch before it has written anything, and that does not count. */
-  private static int epochOfLastRecord(PartitionLog log) {
-    long end = log.logEndOffset();
-    EpochEnd previous = log.endOffsetForEpoch(log.latestEpoch() - 1);
-    return previous.endOffset() == end && end > log.logStartOffset()
-        ? previous.epoch()
-        : log.latestEpoch();
+        .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark());
   }
 
   private static long newestMs(PartitionLog log) {

@@ -142,13 +142,13 @@ public final class LogEndReporter implements ImageListener {
     if (log.latestEpoch() > leaderEpoch) { // a damaged epoch must not win
       end = Math.min(end, Math.max(start, log.endOffsetForEpoch(leaderEpoch).endOffset()));
     }
-    int lastEpoch = end > start ? log.localTier().epochAt(end - 1) : -1;
+    int lastEpoch = log.epochBefore(end);
     long lastEpochStart =
         lastEpoch > 0 ? Math.max(start, log.endOffsetForEpoch(lastEpoch - 1).endOffset()) : start;
     return new LogExtent(
         end,
         lastEpoch,
-        lastEpochStart,
+        lastEpoch < 0 ? lastEpochStart : Math.min(lastEpochStart, end - 1), // if the log is empty
         Math.min(log.highWatermark(), end),
         replica.tier().startOffset(),
         epochsBefore(lastEpoch, log),
