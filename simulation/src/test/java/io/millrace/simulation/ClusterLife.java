@@ -48,9 +48,7 @@ final class ClusterLife implements RecordModel.Brokers {
 
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
-
-  /** A search may ask for longer lives, in which more pairs of disasters meet. */
-  private static final int ROUNDS = Integer.getInteger("millrace.rounds", 3);
+  private static final int ROUNDS = 3;
 
   final SimulatedCluster cluster;
   final RecordModel model = new RecordModel(this);
