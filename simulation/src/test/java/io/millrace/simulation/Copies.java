@@ -97,11 +97,20 @@ final class Copies {
     return left;
   }
 
-  /** A file with the record, for each of the keys that a segment on a disk has. */
-  Map<String, String> locate(Set<String> keys) {
+  /** A file with the record, for each of the keys that a segment with such a path has. */
+  Map<String, String> locate(Set<String> keys, Predicate<String> paths) {
     Map<String, String> files = new TreeMap<>();
     for (List<DiskRecords> own : disks.values()) {
-      own.forEach(disk -> disk.inSegments(false, keys::contains, files::put));
+      for (DiskRecords disk : own) {
+        disk.inSegments(
+            false,
+            keys::contains,
+            (key, path) -> {
+              if (paths.test(path)) {
+                files.put(key, path);
+              }
+            });
+      }
     }
     return files;
   }

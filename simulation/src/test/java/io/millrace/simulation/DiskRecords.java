@@ -55,22 +55,25 @@ final class DiskRecords implements SimulatedStorage.Observer {
 
   @Override
   public void erased(String path, byte[] bytes) {
-    report(path, bytes, false);
+    report(path, "", bytes, false);
   }
 
-  private void report(String path, byte[] bytes, boolean isWholeLog) {
+  /**
+   * @param detail is added to the path
+   */
+  private void report(String path, String detail, byte[] bytes, boolean isWholeLog) {
     if (disk.isLocked() && isSegment(path)) { // faults strike only while no broker uses the disk
       Set<String> keys = new TreeSet<>();
       batches.find(bytes, key -> true, (key, at) -> keys.add(key));
       journal.keySet().removeAll(keys);
-      onErased.erased(this, disk.describe() + "/" + path, keys, isWholeLog);
+      onErased.erased(this, disk.describe() + "/" + path + detail, keys, isWholeLog);
     }
   }
 
   @Override
   public void renamed(String from, String to, byte[] bytes) {
     if (!isSegment(to)) {
-      report(from, bytes, isTrash(to));
+      report(from, ", now " + to + ",", bytes, isTrash(to)); // only the new name may have an id
     }
   }
 

@@ -66,7 +66,7 @@ final class MissingRecords {
     Map<String, Place> all = new TreeMap<>(harmed);
     all.putAll(displaced);
     all.keySet().removeIf(key -> !owed.mustBeKept(key));
-    Map<String, String> files = copies.locate(all.keySet());
+    Map<String, String> files = copies.locate(all.keySet(), path -> !owed.isPurgeable(path));
     if (!files.isEmpty()) {
       throw violated("keptRecordsCanBeRead", "no topic serves " + files);
     }

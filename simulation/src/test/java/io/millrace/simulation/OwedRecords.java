@@ -6,12 +6,20 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Knows which records must exist somewhere, whatever their topic and offset are now: those that
  * were acknowledged or read, and that nobody has asked to delete.
  */
 final class OwedRecords {
+  /**
+   * Finds the topic in the path of an object, or of a closed log that has kept its topic id. The
+   * name of a superseded log has an id too, but that log is a topic of its own.
+   */
+  private static final Pattern OWNER =
+      Pattern.compile("(?:topics/|deleted\\.|stray\\.(?=[\\w-]{22}\\.\\d+\\.1-stray))([\\w-]{22})");
+
   /** The topic in which each record was last acknowledged or read. */
   private final Map<String, Uuid> homes = new HashMap<>();
 
@@ -21,6 +29,8 @@ final class OwedRecords {
 
   /** The records that a purge may erase. */
   private final Set<String> purgeable = new HashSet<>();
+
+  private final Set<String> purgeableTopics = new HashSet<>();
 
   /**
    * A record was acknowledged or read.
@@ -64,12 +74,21 @@ final class OwedRecords {
    * @param outliving records of the topic that are known to be in a superseded log instead
    */
   void askedToPurge(Uuid topicId, Predicate<String> isInItsLogs, Set<String> outliving) {
+    purgeableTopics.add(topicId.toString());
     homes.forEach(
         (key, home) -> {
           if (home.equals(topicId) ? !outliving.contains(key) : isInItsLogs.test(key)) {
             purgeable.add(key);
           }
         });
+  }
+
+  /**
+   * Whether somebody has asked to erase a file. That includes its copies of records that another
+   * topic has too, even if a fault has destroyed them there.
+   */
+  boolean isPurgeable(String path) {
+    return OWNER.matcher(path).results().anyMatch(id -> purgeableTopics.contains(id.group(1)));
   }
 
   /** Whether nobody has asked to remove this record from its log. */
