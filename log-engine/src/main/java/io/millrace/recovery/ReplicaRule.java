@@ -13,9 +13,9 @@ public final class ReplicaRule {
     /** This broker has a replica. */
     HERE,
     /**
-     * A move is adding a replica of a compacted topic to this broker. A log from an earlier stay
-     * could bring back keys whose tombstones the other replicas have removed. After a restart, a
-     * partial copy looks like such a log.
+     * A move is adding a replica of a compacted topic to this broker, and there is a leader. A log
+     * from an earlier stay could bring back keys whose tombstones the other replicas have removed.
+     * After a restart, a partial copy looks like such a log.
      */
     HERE_FROM_SCRATCH,
     /** Only other brokers have replicas. */

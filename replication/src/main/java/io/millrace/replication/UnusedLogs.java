@@ -110,9 +110,12 @@ final class UnusedLogs {
   Action settleBeforeOpening(TopicPartitionId id, PartitionImage state) {
     int self = context.nodeId();
     PartitionLog log = logs.log(id);
+    // Without a leader, the log may be the best copy, so it must open and compete. If it loses,
+    // ReplicaRole sets it aside before it follows.
     boolean mustStartEmpty =
         log != null
             && !log.isOffline()
+            && state.hasLeader()
             && state.isBeingAdded(self)
             && !state.isr().contains(self)
             && !state.eligible().contains(self)

@@ -124,12 +124,17 @@ class PartitionRegistryTest {
   }
 
   private static MetadataImage moveToBroker1(List<Integer> isr, List<Integer> eligible) {
+    return moveToBroker1(2, isr, eligible);
+  }
+
+  private static MetadataImage moveToBroker1(
+      int leader, List<Integer> isr, List<Integer> eligible) {
     PartitionImage partition =
         new PartitionImage(
             0,
             List.of(1, 2),
             isr,
-            2,
+            leader,
             3,
             3,
             new Reassignment(List.of(2), List.of(1)),
@@ -176,6 +181,30 @@ class PartitionRegistryTest {
 
     assertThat(endAfterRepair(registry)).as("the only other copy may just be lost").isEqualTo(-1);
     clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
+    assertThat(endAfterRepair(registry)).isZero();
+  }
+
+  @Test
+  void compactedReplicaThatIsBeingAdded_competesWithItsLog_butStartsEmptyIfItLoses() {
+    MetadataImage leaderless = moveToBroker1(PartitionImage.NO_LEADER, List.of(2), List.of());
+    PartitionRegistry registry = startWithFormerLog(leaderless, logs());
+    assertThat(endAfterRepair(registry)).isEqualTo(1);
+
+    PartitionImage before = Objects.requireNonNull(leaderless.topics().partition(ID.topicId(), 0));
+    var change =
+        new PartitionChange(ID.topicId(), ID.topic(), 0, before, before.next(2, List.of(2)));
+    registry.onImage(
+        new MetadataDelta(leaderless, List.of(), List.of(), List.of(change), Set.of(), Set.of()),
+        new MetadataImage(
+            2,
+            1,
+            leaderless.cluster(),
+            TopicsImage.EMPTY.with(
+                new TopicImage(ID.topicId(), ID.topic(), List.of(before.next(2, List.of(2))))),
+            leaderless.configs(),
+            0));
+    ManualLoop.runAll(loop, append, flush);
+
     assertThat(endAfterRepair(registry)).isZero();
   }
 
