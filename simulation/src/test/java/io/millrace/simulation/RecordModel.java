@@ -769,8 +769,18 @@ final class RecordModel {
   private boolean agree(Collection<Content> replicas) {
     return replicas.stream().map(this::untrimmedKeys).distinct().count() <= 1
         // A replica that was copied after the deletion knows nothing of that transaction.
-        || (replicas.stream().anyMatch(Content::waitsForDeletedRecords)
+        || (replicas.stream()
+                .anyMatch(
+                    one -> one.waitsForDeletedRecords() || waitsForRecordDeletedIn(replicas, one))
             && replicas.stream().map(this::untrimmedItems).distinct().count() == 1);
+  }
+
+  /** Whether the deletion of an open transaction's first record has reached only other replicas. */
+  private boolean waitsForRecordDeletedIn(Collection<Content> replicas, Content waiting) {
+    Item first = waiting.items.get(waiting.stableEnd);
+    return first != null
+        && owed.mayBeTrimmed(first.key)
+        && replicas.stream().anyMatch(other -> !other.items.containsKey(waiting.stableEnd));
   }
 
   private Map<Long, Item> untrimmedItems(Content content) {
