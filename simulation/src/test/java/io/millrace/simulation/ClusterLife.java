@@ -160,6 +160,10 @@ final class ClusterLife implements RecordModel.Brokers {
   void finish() {
     application.ifPresent(Application::end);
     undeleteEverything();
+    if (operator.repairIgnoredLogs()) {
+      repair();
+      undeleteEverything();
+    }
     model.checkTheRest(image);
     repair();
     if (model.missing.checkThatAllAreDestroyed(copies) > 0) {

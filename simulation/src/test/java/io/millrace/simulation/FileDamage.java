@@ -132,6 +132,18 @@ final class FileDamage {
     return true;
   }
 
+  /** Whether a log with a replica's name still has the id file that this fault has left. */
+  boolean hasLogWithoutId() {
+    if (idFiles.isEmpty()) {
+      return false;
+    }
+    var files = new Backup(machine.node.disks().get(disk), "").files();
+    return idFiles.keySet().stream()
+        .filter(log -> !isClosed(log) && files.containsKey(log))
+        .map(log -> log + "/" + ID_FILE)
+        .anyMatch(path -> Arrays.equals(files.get(path), now.logs().files().get(path)));
+  }
+
   private void tellModel(Machine.Copy before) {
     int id = machine.node.id;
     if (harmedLogAside) {

@@ -293,6 +293,16 @@ final class Operator {
     }
   }
 
+  /**
+   * A start ignores a log without its topic id, and says how to repair it. Its partition may have
+   * gone on without it, as after an undelete under another name. Returns whether there was any.
+   */
+  boolean repairIgnoredLogs() {
+    List<FileDamage> left = damages.stream().filter(FileDamage::hasLogWithoutId).toList();
+    left.forEach(FileDamage::repairFiles);
+    return !left.isEmpty();
+  }
+
   /** Returns false if no file needs a repair by hand. */
   private boolean repairFiles() {
     boolean any = false;
