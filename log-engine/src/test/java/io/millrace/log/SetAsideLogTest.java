@@ -439,6 +439,24 @@ class SetAsideLogTest {
   }
 
   @Test
+  void logOfAnUnknownTopic_isListedWithADamagedNote_evenIfNoRecordIsLocal() throws IOException {
+    LogFixture fixture = new LogFixture();
+    fixture.log.truncateFullyAndStartAt(25);
+    fixture.run();
+    fixture.manager.setAsideAsUnknown(ID);
+    fixture.run();
+    fixture.disk.cut("stray." + ID.topicId() + "." + ID.partition() + ".1-stray/set-aside", 10);
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    TopicPartitionId found = fixture.manager.setAsideLogs().get(0).id();
+    assertThat(found.topicId()).isEqualTo(ID.topicId());
+    open(fixture, found);
+    assertThat(fixture.log.logEndOffset()).isEqualTo(25);
+    assertThat(fixture.log.damage()).isNull();
+  }
+
+  @Test
   void damagedLogWithoutANote_isNotCutOffWhenItIsRead() throws IOException {
     LogFixture fixture = new LogFixture("segment.bytes", "100");
     List.of("a", "b", "c", "d").forEach(fixture::append);

@@ -121,16 +121,15 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
     if (note != null && note.known().id().topicId().toString().equals(stray.group(1))) {
       return new SetAsideDirectory(directory, note);
     }
+    // In any other name, the id may be that of a log which needed the place.
+    boolean keepsId = KEEPS_ID.equals(stray.group(3));
+    // A log that keeps its id counts without records too, because they may all be uploaded.
     if (!Occupant.of(storage, directory).hasOnlyLogFiles()
-        || !LogRecovery.hasRecords(storage, directory)) {
+        || !(keepsId || LogRecovery.hasRecords(storage, directory))) {
       return null; // such as what a power cut leaves of a new log
     }
     long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));
-    // In any other name, the id may be that of a log which needed the place.
-    Uuid listedAs =
-        KEEPS_ID.equals(stray.group(3))
-            ? Uuid.parse(stray.group(1))
-            : derivedId(directory + " " + sinceMs);
+    Uuid listedAs = keepsId ? Uuid.parse(stray.group(1)) : derivedId(directory + " " + sinceMs);
     var known =
         OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
     return new SetAsideDirectory(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
