@@ -5,7 +5,6 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
-import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.DeletedTopicImage;
@@ -95,7 +94,6 @@ final class BrokerRun {
   private boolean logsAreSorted;
   private boolean diverged;
   private List<TopicPartitionId> openAtEnd = List.of();
-  private List<TopicPartitionId> closedAtEnd = List.of();
 
   private record Parts(Life life, EventLoop loop, SimulatedMetadata metadata, LogManager logs) {}
 
@@ -142,13 +140,6 @@ final class BrokerRun {
   /** The logs that were open when this run ended. */
   List<TopicPartitionId> openAtEnd() {
     return openAtEnd;
-  }
-
-  /** Whether this run has left a log of the partition, open or closed. */
-  boolean hadLogAtEnd(Place place) {
-    return Stream.concat(openAtEnd.stream(), closedAtEnd.stream())
-        .anyMatch(
-            log -> log.topicId().equals(place.topicId()) && log.partition() == place.partition());
   }
 
   void start() {
@@ -210,7 +201,6 @@ final class BrokerRun {
 
   void end() {
     storePosition();
-    closedAtEnd = parts().logs.setAsideLogs().stream().map(SetAsideLog::id).toList();
     openAtEnd =
         Stream.concat(
                 parts().logs.logs().stream().map(PartitionLog::id),

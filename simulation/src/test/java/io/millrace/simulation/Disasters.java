@@ -19,6 +19,7 @@ import io.millrace.metadata.recovery.RecoveryOptions;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
+import io.millrace.simulation.Invariants.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +32,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,13 +280,8 @@ final class Disasters {
 
   void recoverAndCheckNames(KvView backup, boolean adopt, Set<Integer> wiped, Set<Integer> late) {
     wiped.forEach(this::excuseLogsAside);
-    model.quorumLost(
-        wiped,
-        Set.of(),
-        late,
-        place ->
-            life.machines.stream()
-                .anyMatch(one -> !wiped.contains(one.node.id) && one.hasLog(place)));
+    Consumer<Predicate<Place>> logsFound = model.quorumLost(wiped, Set.of(), late);
+    life.machines.forEach(machine -> machine.onNextStart(logsFound));
     if (generationOf(backup) < generationOf(life.store())) {
       model.lackLogsThatWereSetAside(cluster.supersededByRecovery::contains);
     }
@@ -380,7 +378,7 @@ final class Disasters {
     }
     cluster.rareStates().reach(older.isEmpty() ? "quorum goes back" : "quorum and disks go back");
     older.forEach(this::excuseLogsAside);
-    model.quorumLost(Set.of(), older, Set.of(), place -> true);
+    model.quorumLost(Set.of(), older, Set.of()).accept(place -> true);
     if (!older.isEmpty() || witnesses.size() < cluster.brokers()) {
       model.historiesPartAt(snapshot.moment);
     }

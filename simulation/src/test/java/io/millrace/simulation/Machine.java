@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.MetadataImage;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +54,6 @@ final class Machine implements SimulatedNode.Startup {
   record Copy(List<DiskCopy> disks) {
     boolean hasKey(String key) {
       return disks.stream().anyMatch(disk -> disk.hasKey(key));
-    }
-
-    boolean hasLog(Place place) {
-      return disks.stream().anyMatch(disk -> disk.hasLog(place));
     }
 
     /** This copy, with one disk from another copy. */
@@ -91,26 +89,13 @@ final class Machine implements SimulatedNode.Startup {
     boolean hasKey(String key) {
       return logs.hasKey(key);
     }
-
-    /** Whether a log of the partition has its usual name, or the name for a deleted topic. */
-    boolean hasLog(Place place) {
-      String deleted = "deleted." + place.topicId() + "." + place.partition() + ".";
-      return logs.files().keySet().stream()
-              .anyMatch(path -> path.startsWith(deleted) && !DiskRecords.isTrash(path))
-          || logs.files().entrySet().stream()
-              .filter(
-                  file -> file.getKey().endsWith("-" + place.partition() + "/partition.metadata"))
-              .map(
-                  file ->
-                      new String(Objects.requireNonNull(file.getValue()), StandardCharsets.UTF_8))
-              .anyMatch(text -> text.contains(place.topicId().toString()));
-    }
   }
 
   final SimulatedNode node;
   private final SimulatedCluster cluster;
   private final List<Machine> all;
   private final List<Path> homes = new ArrayList<>();
+  private final List<Consumer<Predicate<Place>>> startListeners = new ArrayList<>();
   private final SplittableRandom random;
   private final IntConsumer onLogsOpened;
   private @Nullable BrokerRun run;
@@ -168,6 +153,8 @@ final class Machine implements SimulatedNode.Startup {
 
   @Override
   public Runnable join() {
+    startListeners.forEach(listener -> listener.accept(placesWithLog()::contains));
+    startListeners.clear();
     onLogsOpened.accept(node.id);
     run().start();
     return run()::end;
@@ -183,11 +170,21 @@ final class Machine implements SimulatedNode.Startup {
   }
 
   /**
-   * Whether the stopped broker has a log of the partition. A power cut can undo an erasure, and a
-   * run lists no log of a disk that was too full to open.
+   * The listener learns which partitions have a log, open or closed, once the next start has
+   * replayed the journals. The files do not show that before. The broker must not run.
    */
-  boolean hasLog(Place place) {
-    return run().hadLogAtEnd(place) || copy().hasLog(place);
+  void onNextStart(Consumer<Predicate<Place>> listener) {
+    startListeners.add(listener);
+  }
+
+  private Set<Place> placesWithLog() {
+    return Stream.of(
+            node.logs().stream().map(PartitionLog::id),
+            node.logManager().unopenedLogs().stream(),
+            node.setAsideLogs().stream().map(SetAsideLog::id))
+        .flatMap(ids -> ids)
+        .map(id -> new Place(id.topicId(), id.partition()))
+        .collect(Collectors.toSet());
   }
 
   /** A broker that has no space to open any directory exits, and the operator frees its disks. */

@@ -602,10 +602,10 @@ final class RecordModel {
    * @param wiped the brokers that have lost their disks
    * @param older the brokers whose disks have gone back in time
    * @param late the brokers that miss the comparison
-   * @param hasAnyLog whether any disk that is left has a log of a partition
+   * @return must be told of the partitions whose logs a broker finds, before it can lead them
    */
-  void quorumLost(
-      Set<Integer> wiped, Set<Integer> older, Set<Integer> late, Predicate<Place> hasAnyLog) {
+  Consumer<Predicate<Place>> quorumLost(Set<Integer> wiped, Set<Integer> older, Set<Integer> late) {
+    List<Place> withoutCopy = new ArrayList<>();
     for (Place place : partitions.keySet()) {
       Partition partition = partition(place);
       partition.harmed.addAll(wiped);
@@ -620,18 +620,27 @@ final class RecordModel {
       late.forEach(partition::doubt);
       if (partition.electable.stream()
           .allMatch(id -> partition.harmed.contains(id) || late.contains(id))) {
-        // An older log can pass for the newest, but no log at all cannot.
-        excuse(
-            Excuse.RECOVERY_WITHOUT_COPY,
-            place,
-            entry -> true,
-            partition.hasLostEveryCopy(),
-            hasAnyLog.test(place));
+        boolean isLost = partition.hasLostEveryCopy(); // otherwise a late broker has the records
+        excuse(Excuse.RECOVERY_WITHOUT_COPY, place, entry -> true, isLost, !isLost);
+        withoutCopy.add(place);
       } else if (partition.mayLackRecords && partition.wasUndeletedAsLost) {
         // Only the lost metadata knew that the empty logs are incomplete.
         reuseLostOffsets(Excuse.RECOVERY_WITHOUT_COPY, place);
       }
     }
+    long moment = moment();
+    // An older log can pass for the newest, but no log at all cannot.
+    return hasLog ->
+        withoutCopy.stream()
+            .filter(hasLog)
+            .forEach(
+                place ->
+                    excuse(
+                        Excuse.RECOVERY_WITHOUT_COPY,
+                        place,
+                        entry -> entry.serial < moment,
+                        false,
+                        true));
   }
 
   /**
