@@ -30,6 +30,11 @@ final class ExpiringLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiringLogs.class);
   private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /**
+   * Each takes two flushes, and changes of roles wait meanwhile. A recovery can cause thousands.
+   */
+  private static final int MAX_CANCELLATIONS_PER_REVIEW = 50;
+
   private final ReplicaContext context;
   private final LogManager logs;
   private final ReplicaStates states;
@@ -64,12 +69,15 @@ final class ExpiringLogs {
     nextReviewNanos = now + REVIEW_NANOS;
     List<SetAsideLog> expired = new ArrayList<>();
     Map<String, List<SetAsideLog>> byDirectory = new TreeMap<>();
+    int cancelled = 0;
     for (SetAsideLog log : logs.expiringLogs()) {
       Expiry expiry = requireNonNull(log.expiry());
       PartitionImage state = image.topics().partition(expiry.topicId(), log.id().partition());
       PartitionImage known = state != null ? state : ofDeletedTopic(image, expiry, log);
       if (known != null && known.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
-        cancelExpiry(log);
+        if (cancelled < MAX_CANCELLATIONS_PER_REVIEW && cancelExpiry(log)) {
+          cancelled++;
+        }
       } else if (known == null && !image.topics().isPurged(expiry.topicId())) {
         LOG.debug("a log stays while the metadata lack its partition path={}", log.path());
       } else if (state != null && !state.hasLeader()) {
@@ -107,15 +115,17 @@ final class ExpiringLogs {
         kept, disk.totalBytes(), disk.usableBytes() - disk.space().reserveBytes());
   }
 
-  private void cancelExpiry(SetAsideLog log) {
+  private boolean cancelExpiry(SetAsideLog log) {
     try {
       logs.cancelExpiry(log.id());
       LOG.warn(
           "a log that was set aside no longer expires, because an unclean election may have given"
               + " up its records; 'millrace topics list --deleted' shows it path={}",
           log.path());
+      return true;
     } catch (LogStorageException e) { // The next review tries again.
       LOG.debug("cannot end the expiry of a log yet path={}", log.path(), e);
+      return false;
     }
   }
 }
