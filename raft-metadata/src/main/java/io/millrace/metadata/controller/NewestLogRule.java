@@ -6,6 +6,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.placement.BestCopyRule;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.request.ReportLogs;
@@ -125,7 +126,11 @@ record NewestLogRule(
 
   private Choice choose(Uuid topicId, PartitionImage old) {
     Map<Integer, LogEnd> ends = LogEnd.withInferredEpochs(ends(topicId, old.partition()));
-    List<Integer> winners = List.copyOf(LogComparator.best(extents(topicId, old.partition())));
+    List<Integer> winners =
+        List.copyOf(
+            LogComparator.best(
+                BestCopyRule.withoutOverruledHighWatermarks(
+                    old, extents(topicId, old.partition()))));
     LogEnd newest = winners.isEmpty() ? LogEnd.EMPTY : requireNonNull(ends.get(winners.get(0)));
     List<Integer> best = alike(winners, topicId, old);
     List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));

@@ -9,6 +9,7 @@ import io.millrace.replica.LogExtent;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /** Chooses the leader of a partition by the logs of its replicas. Pure. */
@@ -28,7 +29,7 @@ public final class BestCopyRule {
    */
   public static Choice choose(
       PartitionImage state, int proposed, Map<Integer, LogExtent> reported) {
-    Map<Integer, LogExtent> logs = new HashMap<>(reported);
+    Map<Integer, LogExtent> logs = withoutOverruledHighWatermarks(state, reported);
     // The high watermark of a log from before an unclean election proves nothing, because that
     // election may have given up the committed records.
     logs.replaceAll(
@@ -50,6 +51,33 @@ public final class BestCopyRule {
     // A log that continues a complete log is complete too. If the shorter log has lost its end
     // unnoticed, the longer log may have the only copy of acknowledged records.
     return new Choice(best(state, electable, logs, (id, log) -> log.continues(complete)), true);
+  }
+
+  /**
+   * A log that missed an unclean election can return long after the other replicas were in sync
+   * again. Its high watermark must not make a dead end of a log that went on after that election,
+   * whose own high watermark may be a few seconds old.
+   *
+   * @return a mutable copy
+   */
+  public static Map<Integer, LogExtent> withoutOverruledHighWatermarks(
+      PartitionImage state, Map<Integer, LogExtent> reported) {
+    int uncleanEpoch = state.loss().lastUncleanEpoch();
+    int newestTrusted =
+        reported.entrySet().stream()
+            .filter(
+                log ->
+                    log.getValue().lastEpoch() >= uncleanEpoch || state.isElectable(log.getKey()))
+            .mapToInt(log -> log.getValue().lastEpoch())
+            .max()
+            .orElse(-1);
+    Map<Integer, LogExtent> logs = new TreeMap<>(reported);
+    logs.replaceAll(
+        (id, log) ->
+            log.lastEpoch() < Math.min(uncleanEpoch, newestTrusted) && !state.isElectable(id)
+                ? log.withoutHighWatermark()
+                : log);
+    return logs;
   }
 
   /**

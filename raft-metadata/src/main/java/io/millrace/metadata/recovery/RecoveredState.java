@@ -133,7 +133,7 @@ public record RecoveredState(
         old.wiped(),
         old.remote(),
         old.lost(),
-        Loss.NONE,
+        Loss.NONE.possibleBefore(old.loss().lastUncleanEpoch()), // for the comparison too
         old.placement());
   }
 }

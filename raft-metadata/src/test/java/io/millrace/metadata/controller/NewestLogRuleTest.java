@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.Reassignment;
@@ -16,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metadata has the replicas 1, 2 and 3, of which 1 and 2 are in sync, in leader epoch 5. */
 class NewestLogRuleTest {
@@ -124,6 +127,18 @@ class NewestLogRuleTest {
     reportExtent(3, LogExtent.endingAt(3, 35, true).with(30, 35));
 
     assertThat(rule().choose(TOPIC.id(), List.of(old)).get(0).state().isr()).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 1000}) // the election itself, or a recovery since then
+  void logThatAnUncleanElectionGaveUp_losesToAnOutdatedHighWatermark(int lastUncleanEpoch) {
+    var old =
+        new PartitionImage(0, List.of(2), List.of(2), -1, 8, 8)
+            .withLoss(Loss.NONE.possibleBefore(lastUncleanEpoch));
+    reportExtent(1, LogExtent.endingAt(2, 49, true).with(32, 46));
+    reportExtent(2, LogExtent.endingAt(7, 27, true).with(26, 26));
+
+    assertThat(rule().choose(TOPIC.id(), List.of(old)).get(0).state().isr()).containsExactly(2);
   }
 
   private void reportExtent(int broker, LogExtent log) {

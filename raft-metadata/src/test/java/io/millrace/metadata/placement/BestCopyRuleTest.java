@@ -50,6 +50,16 @@ class BestCopyRuleTest {
   }
 
   @Test
+  void formerReplicaThatMissedAnUncleanElection_losesLongAfterIt() {
+    Map<Integer, LogExtent> logs = Map.of(1, log("501 4 500 500"), 2, log("1000 1 0 1000"));
+
+    assertThat(choose(withIsr(3).withLoss(Loss.NONE.possibleBefore(2)), 2, logs)).isEqualTo(1);
+    assertThat(choose(withIsr(3).withLoss(Loss.NONE.possibleBefore(5)), 1, logs))
+        .as("both logs are older than the last possible loss")
+        .isEqualTo(2);
+  }
+
+  @Test
   void recordsThatAnUncleanElectionGaveUp_doNotWinTheNextElection() {
     Map<Integer, LogExtent> logs = Map.of(1, log("501 4 500 500"), 2, log("1000 1 0 1000"));
 
