@@ -14,6 +14,7 @@ import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import io.millrace.server.recovery.LogInventory;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +77,15 @@ final class RecoveryCheck implements NodeService {
     if (isFirstStart) {
       requireSpace(logs);
     }
-    return new LogInventory(logs, aside, isFirstStart)
+    List<Path> restored =
+        quorum
+            .evidence()
+            .restoredToBeforeRecovery(quorum.image(), quorum.metadata()::isFromBeforeRecovery);
+    return new LogInventory(
+            logs,
+            aside,
+            isFirstStart,
+            restored.stream().map(path -> path.toAbsolutePath().toString()).toList())
         .report(
             context.nodeId(),
             directories.directoryId(),

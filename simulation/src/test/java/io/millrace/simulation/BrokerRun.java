@@ -268,7 +268,10 @@ final class BrokerRun {
     BrokerImage self = image().cluster().broker(node.id);
     ReportLogs report =
         new LogInventory(
-                logs, kept, self == null || !self.hasRunSinceRecovery(this::isFromBeforeRecovery))
+                logs,
+                kept,
+                self == null || !self.hasRunSinceRecovery(this::isFromBeforeRecovery),
+                rules.restoredToBeforeRecovery(image(), this::isFromBeforeRecovery))
             .report(
                 node.id,
                 rules.directoryId(),

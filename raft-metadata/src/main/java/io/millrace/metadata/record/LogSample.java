@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
  */
 @Internal
 public record LogSample(long endOffset, List<Batch> batches) {
+  /** For a log that was not read. It is no prefix of any log. */
+  public static final LogSample UNKNOWN = new LogSample(-1, List.of());
 
   /**
    * @param epochEnd where the batch's leader epoch ends in this log

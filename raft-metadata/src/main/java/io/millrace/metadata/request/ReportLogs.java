@@ -52,13 +52,24 @@ public record ReportLogs(
    * @param topics all topics of which the broker has a log
    * @param internalTopics how the broker would create them, by name
    * @param firstStart null if the broker has registered since the recovery
+   * @param restored the logs in directories that have since gone back to before the recovery, by
+   *     topic id and partition; empty from release 1.3.0
    */
   @Internal
   public record Details(
       boolean allDisksWork,
       Map<Uuid, Topic> topics,
       Map<String, InternalTopic> internalTopics,
-      @Nullable FirstStart firstStart) {}
+      @Nullable FirstStart firstStart,
+      Map<Uuid, Map<Integer, LogSample>> restored) {
+    public Details(
+        boolean allDisksWork,
+        Map<Uuid, Topic> topics,
+        Map<String, InternalTopic> internalTopics,
+        @Nullable FirstStart firstStart) {
+      this(allDisksWork, topics, internalTopics, firstStart, Map.of());
+    }
+  }
 
   /**
    * @param diverged whether the broker has found that the metadata went back in time
@@ -138,7 +149,13 @@ public record ReportLogs(
   @Internal
   public @Nullable LogSample sampleOf(Uuid topicId, int partition) {
     FirstStart start = firstStart();
-    return start == null ? null : start.samples().getOrDefault(topicId, Map.of()).get(partition);
+    return (start == null ? restored() : start.samples())
+        .getOrDefault(topicId, Map.of())
+        .get(partition);
+  }
+
+  private Map<Uuid, Map<Integer, LogSample>> restored() {
+    return details == null ? Map.of() : details.restored();
   }
 
   /** Whether this broker's log is known to have no other records than the chosen log. */
@@ -151,7 +168,8 @@ public record ReportLogs(
 
   /** Whether the broker's logs and the chosen ones may be from two histories of the metadata. */
   boolean mayBeOfAnotherHistory(RecoveryNotes notes) {
-    return firstStart() != null && (hasDiverged() || notes.followsDivergence());
+    return (firstStart() != null || !restored().isEmpty())
+        && (hasDiverged() || notes.followsDivergence());
   }
 
   /**
@@ -202,9 +220,19 @@ public record ReportLogs(
     PartitionImage state = topic.partition(partition);
     return mayBeOfAnotherHistory(notes)
         && state != null
-        && !state.isr().contains(brokerId)
-        && !state.eligible().contains(brokerId)
+        && needsComparison(topic.id(), state)
         && !hasPrefixOf(notes.chosenSample(topic.id(), partition), topic.id(), partition);
+  }
+
+  /**
+   * At the first start, the recovery has already judged the replicas that can be elected. After a
+   * restore, that says nothing about the log, but an only replica has no other log to differ from.
+   */
+  private boolean needsComparison(Uuid topicId, PartitionImage state) {
+    return firstStart() != null
+        ? !state.isr().contains(brokerId) && !state.eligible().contains(brokerId)
+        : restored().getOrDefault(topicId, Map.of()).containsKey(state.partition())
+            && !state.replicas().equals(List.of(brokerId));
   }
 
   private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {

@@ -70,6 +70,7 @@ final class RecoveredCluster {
     boolean isNew;
     boolean diverged;
     boolean hasStarted;
+    boolean isRestored;
     boolean sendsNoDetails;
   }
 
@@ -130,6 +131,12 @@ final class RecoveredCluster {
 
   RecoveredCluster diverged(int broker) {
     disk(broker).diverged = true;
+    return this;
+  }
+
+  /** The broker's disk has gone back to before the recovery. */
+  RecoveredCluster restored(int broker) {
+    disk(broker).isRestored = true;
     return this;
   }
 
@@ -217,7 +224,8 @@ final class RecoveredCluster {
             true,
             disk.topics,
             INTERNAL,
-            disk.hasStarted ? null : new ReportLogs.FirstStart(disk.diverged, disk.samples)));
+            disk.hasStarted ? null : new ReportLogs.FirstStart(disk.diverged, disk.samples),
+            disk.isRestored ? disk.samples : Map.of()));
   }
 
   void register(int broker) {

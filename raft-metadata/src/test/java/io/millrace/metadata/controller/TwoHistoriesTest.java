@@ -87,6 +87,38 @@ class TwoHistoriesTest {
     assertThat(inSync(cluster)).containsExactly(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, 0", "b, 1"})
+  void diskFromBeforeTheRecovery_isComparedAgain_althoughItsBrokerIsInSync(
+      char writer, int setAside) {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .written(1, "t", 6, 200, 'a')
+            .written(2, "t", 6, 200, 'a')
+            .diverged(3)
+            .recover(true, Set.of(), 1, 2, 3);
+    assertThat(inSync(cluster)).contains(1);
+
+    cluster.written(1, "t", 6, 150, writer).restored(1);
+
+    assertThat(cluster.start(1)).hasSize(setAside);
+  }
+
+  @Test
+  void diskFromBeforeTheRecovery_keepsTheLogOfAnOnlyReplica() {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 2)
+            .written(2, "t", 6, 200, 'a')
+            .diverged(3)
+            .recover(true, Set.of(), 1, 2, 3);
+
+    cluster.written(2, "t", 6, 150, 'b').restored(2);
+
+    assertThat(cluster.start(2)).isEmpty();
+  }
+
   private static List<Integer> inSync(RecoveredCluster cluster) {
     return requireNonNull(cluster.image().topics().partition(cluster.id("t"), 0)).isr();
   }

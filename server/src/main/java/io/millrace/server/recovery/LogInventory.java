@@ -1,6 +1,7 @@
 package io.millrace.server.recovery;
 
 import io.millrace.api.Internal;
+import io.millrace.log.DirectoryStatus;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogStorageException;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,15 +31,20 @@ public final class LogInventory {
   private final Map<Uuid, Map<Integer, LogExtent>> extents = new HashMap<>();
   private final Map<Uuid, Topic> topics = new HashMap<>();
   private final Map<Uuid, Map<Integer, LogSample>> samples = new HashMap<>();
+  private final Map<Uuid, Map<Integer, LogSample>> restored = new HashMap<>();
   private final boolean isFirstStart;
 
   /**
    * @param aside the ends of the logs that were set aside
    * @param isFirstStart since the recovery. Only then are timestamps and samples needed, which cost
    *     some reads for each log
+   * @param restoredDirectories those that have gone back to before the recovery since that start
    */
   public LogInventory(
-      LogManager logs, Map<TopicPartitionId, EpochEnd> aside, boolean isFirstStart) {
+      LogManager logs,
+      Map<TopicPartitionId, EpochEnd> aside,
+      boolean isFirstStart,
+      List<String> restoredDirectories) {
     this.isFirstStart = isFirstStart;
     for (SetAsideLog log : logs.setAsideLogs()) {
       // A superseded log has the name of a topic, but no claim to it.
@@ -62,6 +69,28 @@ public final class LogInventory {
       }
     }
     logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, 0));
+    restoredDirectories.stream()
+        .map(logs::directory)
+        .filter(Objects::nonNull)
+        .forEach(directory -> addRestored(directory, logs));
+  }
+
+  private void addRestored(DirectoryStatus directory, LogManager logs) {
+    for (SetAsideLog log : logs.setAsideLogs()) {
+      if (log.reason() != SetAsideLog.Reason.SUPERSEDED
+          && log.path().startsWith(directory.path() + "/")) {
+        addRestored(log.id(), null);
+      }
+    }
+    for (PartitionLog log : directory.logs()) {
+      addRestored(log.id(), log.isOffline() ? null : LogSampler.sample(log));
+    }
+  }
+
+  private void addRestored(TopicPartitionId id, @Nullable LogSample sample) {
+    restored
+        .computeIfAbsent(id.topicId(), topic -> new HashMap<>())
+        .put(id.partition(), sample == null ? LogSample.UNKNOWN : sample);
   }
 
   /**
@@ -93,7 +122,8 @@ public final class LogInventory {
             allDisksWork,
             topics,
             internalTopics,
-            isFirstStart ? new ReportLogs.FirstStart(diverged, samples) : null));
+            isFirstStart ? new ReportLogs.FirstStart(diverged, samples) : null,
+            restored));
   }
 
   /**
