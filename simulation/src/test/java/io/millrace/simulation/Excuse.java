@@ -14,8 +14,8 @@ enum Excuse {
   EVERY_COPY_HARMED,
 
   /**
-   * No reachable copy: a replica that had lost the record unnoticed was elected while all intact
-   * replicas were down.
+   * No reachable copy: a replica that had lost the record unnoticed, or one that continues its log,
+   * was elected while all intact replicas were down.
    */
   INTACT_COPIES_DOWN,
 

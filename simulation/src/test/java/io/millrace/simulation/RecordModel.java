@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -446,22 +447,43 @@ final class RecordModel {
       Set<Item> present = new HashSet<>(brokers.itemsOf(leader, place).values());
       excuse(Excuse.UNCLEAN_ELECTION, place, entry -> !present.contains(entry.item), false, true);
     }
-    if (leader != partition.leader && partition.harmedSilently.contains(leader)) {
-      List<Integer> running =
-          partition.electable.stream()
-              .filter(brokers::isServing)
-              .filter(id -> image.cluster().serves(id, place.topicId(), place.partition()))
-              .toList();
-      if (partition.harmed.containsAll(running)) {
-        excuse(
-            Excuse.INTACT_COPIES_DOWN,
-            place,
-            entry -> entry.removedFrom.contains(leader) && entry.removedFrom.containsAll(running),
-            true,
-            true);
-      }
+    if (leader != partition.leader && leader != PartitionImage.NO_LEADER) {
+      observeUnnoticedLoss(place, leader, image);
     }
     partition.leader = leader;
+  }
+
+  /**
+   * An election trusts a log that has lost its end unnoticed. It then chooses that log, or a longer
+   * one that continues it, although that replica could not be elected otherwise.
+   */
+  private void observeUnnoticedLoss(Place place, int leader, MetadataImage image) {
+    Partition partition = partition(place);
+    IntPredicate competes = id -> image.cluster().serves(id, place.topicId(), place.partition());
+    PartitionImage last = previous.topics().partition(place.topicId(), place.partition());
+    boolean isStandIn = last != null && !last.lost() && !last.isElectable(leader);
+    List<Integer> trusted =
+        partition.harmedSilently.stream()
+            .filter(id -> id == leader || (isStandIn && last.isElectable(id) && competes.test(id)))
+            .toList();
+    List<Integer> running =
+        partition.electable.stream()
+            .filter(id -> brokers.isServing(id) && competes.test(id))
+            .filter(id -> !isStandIn || id != leader)
+            .toList();
+    if (!trusted.isEmpty() && partition.harmed.containsAll(running)) {
+      Set<Item> present =
+          isStandIn ? new HashSet<>(brokers.itemsOf(leader, place).values()) : Set.of();
+      excuse(
+          Excuse.INTACT_COPIES_DOWN,
+          place,
+          entry ->
+              entry.removedFrom.containsAll(trusted)
+                  && entry.removedFrom.containsAll(running)
+                  && !present.contains(entry.item),
+          true,
+          true);
+    }
   }
 
   /** The metadata go back to this image. */
