@@ -29,7 +29,7 @@ public record LogEvidence(LastStop lastStop, IdFile idFile, Entry entry, Set<Sig
 
   /** Further observations, which matter only if the id is not {@link IdFile#INTACT}. */
   public enum Sign {
-    /** A segment has bytes. */
+    /** A segment has bytes, or a rebuild has left former segments. */
     RECORDS,
     /** A flush has written leader epochs. */
     EPOCHS,

@@ -803,6 +803,56 @@ final class LogDamageTest {
     assertThat(fixture.disk.list("orders-3")).noneMatch(name -> name.startsWith("former"));
   }
 
+  /** All eight records are in former segments. */
+  private static LogFixture emptiedForARebuild() throws IOException {
+    LogFixture fixture = eight();
+    stop(fixture);
+    fixture.disk.corrupt(segment(0), 65);
+    fixture.reopen();
+    assertThat(fixture.log.read(0, 100, 8, true)).isInstanceOf(LogRead.Failed.class);
+    fixture.run();
+    fixture.log.takeOutOfService("damaged");
+    rebuild(fixture);
+    assertThat(fixture.log.logEndOffset()).isZero();
+    return fixture;
+  }
+
+  @Test
+  void supersededLogWithFormerSegments_neverExpires() throws IOException {
+    LogFixture fixture = emptiedForARebuild();
+
+    fixture.manager.supersede(LogFixture.ID, new SetAsideLog.Expiry(LogFixture.ID.topicId(), 0));
+
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    assertThat(fixture.manager.expiringLogs()).isEmpty();
+  }
+
+  @Test
+  void formerSegmentsOfAnEmptyLog_returnWithAnUndelete() throws IOException {
+    LogFixture fixture = emptiedForARebuild();
+
+    fixture.manager.keep(LogFixture.ID);
+    fixture.run();
+    fixture.crashAndReopen();
+
+    assertThat(former(fixture, 7)).containsExactly("v7");
+  }
+
+  @Test
+  void formerSegmentsOfAnEmptyLog_areSetAsideIfItLosesItsTopicId() throws IOException {
+    LogFixture fixture = emptiedForARebuild();
+    fixture.disk.kill();
+    fixture.disk.cut("orders-3/partition.metadata", 30);
+
+    fixture.reopen();
+
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    var id = fixture.manager.setAsideLogs().get(0).id();
+    fixture.log = fixture.manager.getOrCreate(id, fixture.config);
+    fixture.run();
+    assertThat(former(fixture, 7)).containsExactly("v7");
+  }
+
   @ParameterizedTest
   @CsvSource({"8, 8, -1", "7, 8, 6", "5, 8, 4", "3, 3, 2"})
   void rebuiltLog_setsAsideTheFormerSegmentsWhoseRecordsItLacks(

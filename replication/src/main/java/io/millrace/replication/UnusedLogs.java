@@ -169,7 +169,7 @@ final class UnusedLogs {
     if (state != null && log.latestEpoch() > state.leaderEpoch()) {
       return Log.NEWER_THAN_METADATA;
     }
-    return log.logEndOffset() == 0 ? Log.EMPTY : Log.RECORDS;
+    return log.logEndOffset() == 0 && !log.hasFormer() ? Log.EMPTY : Log.RECORDS;
   }
 
   private @Nullable PartitionImage stateOf(TopicPartitionId id) {

@@ -636,7 +636,10 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   private boolean isBlank(SegmentedLog log) {
-    return holderOf(log).isOnline() && log.logEndOffset() == 0 && log.damage() == null;
+    return holderOf(log).isOnline()
+        && log.logEndOffset() == 0
+        && log.damage() == null
+        && !log.hasFormer();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.removal.Occupant;
+import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.recovery.LastStop;
@@ -47,7 +48,7 @@ record FoundLog(@Nullable TopicPartitionId id, Occupant occupant, LogEvidence ev
       if (storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
         signs.add(Sign.NOTE);
       }
-      if (LogRecovery.hasRecords(storage, name)) {
+      if (LogRecovery.hasRecords(storage, name) || new FormerSegments(storage, name).exist()) {
         signs.add(Sign.RECORDS);
       }
       if (LogRecovery.hasEpochs(storage, name)) {

@@ -5,6 +5,7 @@ import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
@@ -125,7 +126,9 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
     boolean keepsId = KEEPS_ID.equals(stray.group(3));
     // A log that keeps its id counts without records too, because they may all be uploaded.
     if (!Occupant.of(storage, directory).hasOnlyLogFiles()
-        || !(keepsId || LogRecovery.hasRecords(storage, directory))) {
+        || !(keepsId
+            || LogRecovery.hasRecords(storage, directory)
+            || new FormerSegments(storage, directory).exist())) {
       return null; // such as what a power cut leaves of a new log
     }
     long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));

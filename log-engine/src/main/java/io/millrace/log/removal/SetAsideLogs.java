@@ -16,6 +16,7 @@ import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
@@ -124,7 +125,8 @@ public final class SetAsideLogs {
   /**
    * Durably renames the directory of a log that nothing writes to.
    *
-   * @param expiry only for a superseded log
+   * @param wantedExpiry only for a superseded log. It does not apply to a log with former segments,
+   *     because nothing has shown that another log has their records
    * @param closed completes when its files are closed
    */
   public synchronized void add(
@@ -132,9 +134,13 @@ public final class SetAsideLogs {
       OffsetsCheckpoint.Entry known,
       long endOffset,
       Reason reason,
-      @Nullable Expiry expiry,
+      @Nullable Expiry wantedExpiry,
       CompletableFuture<Void> closed)
       throws IOException {
+    Expiry expiry =
+        wantedExpiry == null || new FormerSegments(storage, directory).exist()
+            ? null
+            : wantedExpiry;
     TopicPartitionId id = known.id();
     boolean needsNewId = reason == Reason.SUPERSEDED || get(id) != null;
     // An expiry must not come early because this broker's clock is behind.

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.segment.BatchScanner.Step;
 import io.millrace.log.storage.AtomicFile;
@@ -51,6 +52,12 @@ public final class FormerSegments {
     storage.createDirectory(path);
     storage.syncDirectory(directory);
     return path;
+  }
+
+  /** Whether the log has any. Its own segments say nothing about their records. */
+  @Internal
+  public boolean exist() throws IOException {
+    return !directories().isEmpty();
   }
 
   /** The paths of all directories with former segments. */
