@@ -490,6 +490,11 @@ final class ClusterLife implements RecordModel.Brokers {
     return keys::contains;
   }
 
+  @Override
+  public void startsAfter(int broker, TopicPartitionId log, Set<String> keys) {
+    copies.ignoreRemnants(broker, log, keys);
+  }
+
   Machine machine(int id) {
     return machines.get(id - 1);
   }

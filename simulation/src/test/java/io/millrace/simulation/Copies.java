@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.log.TopicPartitionId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,6 +114,18 @@ final class Copies {
       }
     }
     return files;
+  }
+
+  /**
+   * A log that starts after some records has erased them, even if its first segment still has their
+   * bytes. That is allowed while a log that was set aside has them, and the bytes then stop
+   * counting as a copy.
+   */
+  void ignoreRemnants(int broker, TopicPartitionId log, Set<String> keys) {
+    if (!keys.isEmpty()) {
+      Set<String> aside = locate(keys, path -> path.contains("/stray.")).keySet();
+      Objects.requireNonNull(disks.get(broker)).forEach(disk -> disk.ignore(log, aside));
+    }
   }
 
   private void inStore(Predicate<String> wanted, BiConsumer<String, String> found) {

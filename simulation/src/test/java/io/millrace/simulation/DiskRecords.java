@@ -1,9 +1,11 @@
 package io.millrace.simulation;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +40,9 @@ final class DiskRecords implements SimulatedStorage.Observer {
    */
   private final Map<String, Spot> journal = new HashMap<>();
 
+  /** For some keys, how the paths begin in which they do not count. */
+  private final Map<String, Set<String>> ignored = new HashMap<>();
+
   DiskRecords(SimulatedStorage disk, BatchFinder batches, ErasureListener onErased) {
     this.disk = disk;
     this.batches = batches;
@@ -66,6 +71,7 @@ final class DiskRecords implements SimulatedStorage.Observer {
       Set<String> keys = new TreeSet<>();
       batches.find(bytes, key -> true, (key, at) -> keys.add(key));
       journal.keySet().removeAll(keys);
+      keys.removeIf(key -> isIgnored(key, path));
       onErased.erased(this, disk.describe() + "/" + path + detail, keys, isWholeLog);
     }
   }
@@ -117,9 +123,25 @@ final class DiskRecords implements SimulatedStorage.Observer {
         (path, bytes) -> {
           if (isSegment(path)) {
             batches.find(
-                bytes, wanted, (key, at) -> found.accept(key, disk.describe() + "/" + path));
+                bytes,
+                wanted.and(key -> !isIgnored(key, path)),
+                (key, at) -> found.accept(key, disk.describe() + "/" + path));
           }
         });
+  }
+
+  /** From now on, these records do not count in a log, also while its topic is deleted. */
+  void ignore(TopicPartitionId log, Set<String> keys) {
+    List<String> directories =
+        List.of(
+            log.topic() + "-" + log.partition() + "/",
+            "deleted." + log.topicId() + "." + log.partition() + ".");
+    keys.forEach(key -> ignored.computeIfAbsent(key, any -> new HashSet<>()).addAll(directories));
+  }
+
+  private boolean isIgnored(String key, String path) {
+    Set<String> directories = ignored.get(key);
+    return directories != null && directories.stream().anyMatch(path::startsWith);
   }
 
   /** A segment counts as erased once it has a name under which any start would remove it. */

@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import static io.millrace.simulation.Invariants.violated;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -95,6 +96,9 @@ final class RecordModel {
 
     /** Accepts the keys in the files of a topic's logs, if wanted also of the superseded ones. */
     Predicate<String> keysOnDisks(Uuid topicId, boolean withStrays);
+
+    /** The log of a broker starts after these records, although nobody has deleted them. */
+    void startsAfter(int broker, TopicPartitionId log, Set<String> keys);
   }
 
   private static final class Partition {
@@ -793,8 +797,24 @@ final class RecordModel {
     if (partition.isInDoubt || partition.isRecovering) {
       partition.confirmedStart = 0; // an older copy may have won
     }
+    var log = new TopicPartitionId(place.topicId(), topic, place.partition());
+    replicas.forEach(
+        (id, content) -> brokers.startsAfter(id, log, wantedKeysBefore(partition, content)));
     replicas.forEach(
         (id, content) -> check(place, topic + " " + place + " on broker " + id, content));
+  }
+
+  private Set<String> wantedKeysBefore(Partition partition, Content content) {
+    Set<String> keys = new HashSet<>();
+    partition.entries.forEach(
+        (offset, entry) -> {
+          if (offset < content.localStart
+              && !content.items.containsKey(offset)
+              && owed.isWanted(entry.item.key)) {
+            keys.add(entry.item.key);
+          }
+        });
+    return keys;
   }
 
   private boolean agree(Collection<Content> replicas) {
