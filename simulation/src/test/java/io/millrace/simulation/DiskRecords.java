@@ -119,7 +119,7 @@ final class DiskRecords implements SimulatedStorage.Observer {
   void inSegments(boolean durable, Predicate<String> wanted, BiConsumer<String, String> found) {
     disk.inspect(
         durable,
-        name -> name.contains(SegmentFiles.LOG),
+        name -> name.endsWith(SegmentFiles.LOG),
         (path, bytes) -> {
           if (isSegment(path)) {
             batches.find(
@@ -144,9 +144,12 @@ final class DiskRecords implements SimulatedStorage.Observer {
     return directories != null && directories.stream().anyMatch(path::startsWith);
   }
 
-  /** A segment counts as erased once it has a name under which any start would remove it. */
+  /**
+   * A file is no copy while it has a name under which any start would remove it, such as that of a
+   * deleted segment or of the cleaner's unfinished output.
+   */
   private static boolean isSegment(String path) {
-    return path.contains(SegmentFiles.LOG) && !path.endsWith(".deleted") && !isTrash(path);
+    return path.endsWith(SegmentFiles.LOG) && !isTrash(path);
   }
 
   static boolean isTrash(String path) {
