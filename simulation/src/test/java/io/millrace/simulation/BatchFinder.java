@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.simulation.RecordModel.Item;
 import java.nio.ByteBuffer;
@@ -39,6 +40,30 @@ final class BatchFinder {
         at += skippable(bytes, buffer, at + MAGIC_AT);
       }
     }
+  }
+
+  /** The records and tombstones of a segment, up to its first damaged batch. */
+  static Map<Long, Item> itemsByOffset(byte[] segment) {
+    Map<Long, Item> items = new HashMap<>();
+    ByteBuffer buffer = ByteBuffer.wrap(segment);
+    for (int at = 0; at + RecordBatch.HEADER_SIZE <= segment.length; ) {
+      long size = (long) RecordBatch.LOG_OVERHEAD + buffer.getInt(at + LENGTH_AT);
+      if (size < RecordBatch.HEADER_SIZE || size > segment.length - at) {
+        break;
+      }
+      RecordBatch batch = new RecordBatch(buffer, at);
+      if (!batch.isCrcValid()) {
+        break;
+      }
+      for (Record record : Invariants.ofClients(batch)) {
+        Item item = Writers.itemOf(record);
+        if (item != null) {
+          items.put(record.offset(), item);
+        }
+      }
+      at += (int) size;
+    }
+    return items;
   }
 
   /** How many bytes after this position cannot be the magic byte of a batch. */

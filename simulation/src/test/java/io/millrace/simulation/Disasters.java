@@ -149,7 +149,7 @@ final class Disasters {
           if (leavesEvidence) {
             model.harmed(id, topic -> true);
           } else {
-            model.harmedSilently(id, topic -> true, machine::offsetsOf);
+            model.harmedSilently(id, topic -> true, machine::recordsOf);
           }
         });
     machine.restore(copy);

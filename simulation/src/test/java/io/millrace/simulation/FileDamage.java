@@ -3,14 +3,11 @@ package io.millrace.simulation;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.protocol.Uuid;
-import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +16,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +35,6 @@ final class FileDamage {
   /** The topic id, the partition and the recovery point in the name of a deleted topic's log. */
   private static final Pattern KEPT_LOG = Pattern.compile("deleted\\.([^.]+)\\.(\\d+)\\.(\\d+)\\.");
 
-  private static final Pattern OPEN_LOG = Pattern.compile(".*-(\\d+)");
   private static final Pattern CHECKSUM = Pattern.compile("crc32c: \\w{4}");
 
   private final SimulatedCluster cluster;
@@ -61,9 +56,6 @@ final class FileDamage {
    * Their logs were not opened between a crash and the deletion, so damage can look like a tear.
    */
   private final Set<Uuid> topicsWithUnknownEnd = new HashSet<>();
-
-  /** For each changed base offset, which no checksum covers, the offset that its batch had. */
-  private final Map<Place, Long> movedBatches = new HashMap<>();
 
   private boolean hasStaleMark;
   private boolean harmedJournal;
@@ -165,17 +157,12 @@ final class FileDamage {
     model.damagedNotes(id, topicsWithoutNote::contains);
     if (wasClean) {
       model.harmed(id, harmedTopics::contains);
-      model.harmedSilently(id, topicsWithUnknownEnd::contains, this::offsetsLeft);
+      model.harmedSilently(id, topicsWithUnknownEnd::contains, machine::recordsOf);
     } else {
       // Nothing may show how far the last writes before the crash went.
       model.harmedSilently(
-          id, topic -> harmedJournal || harmedTopics.contains(topic), this::offsetsLeft);
+          id, topic -> harmedJournal || harmedTopics.contains(topic), machine::recordsOf);
     }
-  }
-
-  /** A log still spans the offset of a batch that now has a higher one. */
-  private Predicate<Long> offsetsLeft(Place place) {
-    return machine.offsetsOf(place).and(offset -> !offset.equals(movedBatches.get(place)));
   }
 
   private void remove(String log) {
@@ -200,37 +187,15 @@ final class FileDamage {
     Uuid topic = topicOf(files, log);
     byte[] id = Objects.requireNonNull(files.get(log + "/" + ID_FILE)).clone();
     boolean isSameLog = Objects.equals(topic, topicOf(older.logs().files(), log));
-    Map<String, byte @Nullable []> before = new HashMap<>(files);
     String path = damageOne(files, isSameLog ? older.logs().files() : Map.of(), log + "/");
     if (path.endsWith(".log")) {
       noteLossIn(log, topic);
-      Matcher open = OPEN_LOG.matcher(log);
-      if (open.matches()) {
-        int partition = Integer.parseInt(open.group(1));
-        noteMovedBatch(
-            new Place(Objects.requireNonNull(topic), partition), before.get(path), files.get(path));
-      }
     } else if (path.endsWith(EPOCHS_FILE)) {
       withDamagedEpochs.add(log);
     } else if (path.endsWith(ID_FILE)) {
       noteIdOf(log, topic, id);
     } else if (log.startsWith("stray.") && path.endsWith(NOTE_FILE)) {
       topicsWithoutNote.add(Objects.requireNonNull(topic));
-    }
-  }
-
-  private void noteMovedBatch(Place place, byte @Nullable [] before, byte @Nullable [] after) {
-    if (before == null || after == null || before.length != after.length) {
-      return;
-    }
-    int changed = Arrays.mismatch(before, after);
-    ByteBuffer batches = ByteBuffer.wrap(before);
-    for (long at = 0; at <= changed && at + RecordBatch.HEADER_SIZE <= before.length; ) {
-      if (changed < at + Long.BYTES) {
-        movedBatches.put(place, batches.getLong((int) at));
-      }
-      at +=
-          RecordBatch.LOG_OVERHEAD + Integer.toUnsignedLong(batches.getInt((int) at + Long.BYTES));
     }
   }
 
@@ -305,9 +270,7 @@ final class FileDamage {
       files.put(path, Arrays.copyOf(bytes, length));
       return "cut from " + bytes.length + " to " + length + " bytes";
     }
-    byte[] changed = bytes.clone();
-    changed[position] ^= 1;
-    files.put(path, changed);
+    bytes[position] ^= 1;
     return "changed at " + position + " of " + bytes.length;
   }
 

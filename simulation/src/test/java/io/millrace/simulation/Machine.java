@@ -5,6 +5,7 @@ import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.MetadataImage;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -244,16 +246,44 @@ final class Machine implements SimulatedNode.Startup {
   }
 
   /**
-   * The offsets in the open log of a partition. A closed or damaged log is not known to have any.
+   * Accepts the records that the open log of a partition has at their offsets, or has compacted. A
+   * closed or damaged log is not known to have any.
    */
-  Predicate<Long> offsetsOf(Place place) {
+  BiPredicate<Long, Item> recordsOf(Place place) {
     for (PartitionLog log : node.logs()) {
       if (place.equals(new Place(log.id().topicId(), log.id().partition()))
           && log.damage() == null) {
-        return offset -> offset >= log.logStartOffset() && offset < log.logEndOffset();
+        Map<Long, Item> stored = itemsInFiles(log.id());
+        Set<Item> anywhere = new HashSet<>(stored.values());
+        // A snapshot can have a write that a crash has undone, and no checksum covers an offset.
+        return (offset, item) ->
+            offset >= log.logStartOffset()
+                && offset < log.logEndOffset()
+                && (stored.containsKey(offset)
+                    ? item.equals(stored.get(offset))
+                    : !anywhere.contains(item));
       }
     }
-    return offset -> false;
+    return (offset, item) -> false;
+  }
+
+  /** Unlike a read of the log, this shows the broker no damage. */
+  private Map<Long, Item> itemsInFiles(TopicPartitionId log) {
+    String directory = log.topic() + "-" + log.partition() + "/";
+    Map<Long, Item> items = new TreeMap<>();
+    for (SimulatedStorage disk : node.disks()) {
+      if (node.hasLogOn(disk, log)) {
+        disk.inspect(
+            false,
+            name -> name.endsWith(SegmentFiles.LOG),
+            (path, bytes) -> {
+              if (path.startsWith(directory) && path.indexOf('/', directory.length()) < 0) {
+                items.putAll(BatchFinder.itemsByOffset(bytes));
+              }
+            });
+      }
+    }
+    return items;
   }
 
   /** The records in the open log of a partition, by offset, up to any damage. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -518,15 +519,16 @@ final class RecordModel {
   /** A broker's logs of some topics may lack records, in a way that the cluster can notice. */
   void harmed(int broker, Predicate<Uuid> topics) {
     everHarmed.add(broker);
-    placesOf(topics).forEach(place -> harm(broker, place, offset -> false));
+    placesOf(topics).forEach(place -> harm(broker, place, (offset, item) -> false));
   }
 
   /**
    * The same for harm that leaves no evidence, such as the loss of the journal's last writes.
    *
-   * @param left the offsets that the broker still has
+   * @param left the records that the broker still has, with their offsets
    */
-  void harmedSilently(int broker, Predicate<Uuid> topics, Function<Place, Predicate<Long>> left) {
+  void harmedSilently(
+      int broker, Predicate<Uuid> topics, Function<Place, BiPredicate<Long, Item>> left) {
     for (Place place : placesOf(topics)) {
       partition(place).harmedSilently.add(broker);
       harm(broker, place, left.apply(place));
@@ -538,13 +540,13 @@ final class RecordModel {
     return partitions.keySet().stream().filter(place -> topics.test(place.topicId())).toList();
   }
 
-  private void harm(int broker, Place place, Predicate<Long> isLeft) {
+  private void harm(int broker, Place place, BiPredicate<Long, Item> isLeft) {
     Partition partition = partition(place);
     partition.harmed.add(broker);
     partition.doubt(broker);
     partition.entries.forEach(
         (offset, entry) -> {
-          if (!isLeft.test(offset)) {
+          if (!isLeft.test(offset, entry.item)) {
             entry.removedFrom.add(broker);
           }
         });
