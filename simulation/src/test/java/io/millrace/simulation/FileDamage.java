@@ -1,7 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.log.LogDirectory;
-import io.millrace.log.partition.LogDamage;
+import io.millrace.log.partition.FlushUnit;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class FileDamage {
 
   private static final String ID_FILE = "partition.metadata";
-  private static final String EPOCHS_FILE = "leader-epoch-checkpoint";
   private static final String NOTE_FILE = "set-aside";
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: (\\S+)");
 
@@ -48,7 +47,6 @@ final class FileDamage {
   private final boolean wasClean;
   private final Set<Uuid> harmedTopics = new HashSet<>();
   private final Map<String, byte[]> idFiles = new TreeMap<>();
-  private final Set<String> withDamagedEpochs = new TreeSet<>();
   private final Set<Uuid> topicsWithoutId = new HashSet<>();
   private final Set<Uuid> topicsWithoutNote = new HashSet<>();
 
@@ -58,6 +56,7 @@ final class FileDamage {
   private final Set<Uuid> topicsWithUnknownEnd = new HashSet<>();
 
   private boolean hasStaleMark;
+  private boolean hasStaleEpochs;
   private boolean harmedJournal;
   private boolean harmedLogAside;
 
@@ -100,12 +99,9 @@ final class FileDamage {
     machine.restore(allDisks);
   }
 
-  /**
-   * Puts the ids of topics back, and has the epochs read again, as the manual says. Returns false
-   * if there is nothing to repair.
-   */
-  boolean repairFiles() {
-    if (idFiles.isEmpty() && withDamagedEpochs.isEmpty()) {
+  /** Puts the ids of topics back, as the manual says. Returns false if none needs that. */
+  boolean repairIds() {
+    if (idFiles.isEmpty()) {
       return false;
     }
     machine.hold(true);
@@ -121,15 +117,14 @@ final class FileDamage {
           }
         });
     idFiles.clear();
-    for (String log : withDamagedEpochs) {
-      if (files.remove(log + "/" + LogDamage.FILE) != null) {
-        files.remove(log + "/" + EPOCHS_FILE);
-      }
-    }
-    withDamagedEpochs.clear();
     machine.restore(repaired);
     machine.release();
     return true;
+  }
+
+  /** Whether this fault has given any log of a machine an older file of leader epochs. */
+  boolean hasLeftStaleEpochsOn(Machine other) {
+    return hasStaleEpochs && machine.node.id == other.node.id;
   }
 
   /** Whether a log with a replica's name still has the id file that this fault has left. */
@@ -190,8 +185,6 @@ final class FileDamage {
     String path = damageOne(files, isSameLog ? older.logs().files() : Map.of(), log + "/");
     if (path.endsWith(".log")) {
       noteLossIn(log, topic);
-    } else if (path.endsWith(EPOCHS_FILE)) {
-      withDamagedEpochs.add(log);
     } else if (path.endsWith(ID_FILE)) {
       noteIdOf(log, topic, id);
     } else if (log.startsWith("stray.") && path.endsWith(NOTE_FILE)) {
@@ -256,6 +249,7 @@ final class FileDamage {
     if (stale != null && !Arrays.equals(stale, bytes) && (bytes == null || random.nextBoolean())) {
       cluster.rareStates().reach("stale file");
       hasStaleMark |= path.equals(MarkFile.NAME) || path.equals(LogDirectory.CLEAN_STOP_FILE);
+      hasStaleEpochs |= path.endsWith(FlushUnit.EPOCHS_FILE);
       files.put(path, stale);
       return "stale";
     }

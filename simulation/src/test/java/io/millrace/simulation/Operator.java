@@ -10,6 +10,8 @@ import io.millrace.log.AbortedRecords;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
+import io.millrace.log.partition.FlushUnit;
+import io.millrace.log.partition.LogDamage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.ElectLeaders;
@@ -60,6 +62,9 @@ final class Operator {
   /** The damaged partitions whose election was forced during this repair. */
   private final Set<Place> forced = new HashSet<>();
 
+  /** The logs whose epochs were read again during this repair. A second attempt would not help. */
+  private final Set<String> withRepairedEpochs = new HashSet<>();
+
   /** Whether this operator has purged a topic that nobody else wanted to delete. */
   boolean hasGivenUp;
 
@@ -79,6 +84,7 @@ final class Operator {
     long lastRemedy = start;
     long lastFinding = start;
     forced.clear();
+    withRepairedEpochs.clear();
     Set<Place> written = new HashSet<>();
     // These topics can become ordinary during the repair, too late for a write.
     List<Uuid> reserved =
@@ -299,7 +305,7 @@ final class Operator {
    */
   boolean repairIgnoredLogs() {
     List<FileDamage> left = damages.stream().filter(FileDamage::hasLogWithoutId).toList();
-    left.forEach(FileDamage::repairFiles);
+    left.forEach(FileDamage::repairIds);
     return !left.isEmpty();
   }
 
@@ -307,9 +313,45 @@ final class Operator {
   private boolean repairFiles() {
     boolean any = false;
     for (FileDamage damage : damages) {
-      any |= damage.repairFiles();
+      any |= damage.repairIds();
+    }
+    for (Machine machine : life.machines) {
+      if (damages.stream().anyMatch(damage -> damage.hasLeftStaleEpochsOn(machine))) {
+        any |= repairEpochs(machine);
+      }
     }
     return any;
+  }
+
+  /**
+   * Has the epochs of a log read again if they contradict a batch, as the manual says. The log may
+   * have got another name or id since the fault. Returns false if no log needs that.
+   */
+  private boolean repairEpochs(Machine machine) {
+    List<String> logs = new ArrayList<>();
+    for (PartitionLog log : machine.node.logs()) {
+      String damage = log.damage();
+      String directory = log.id().directoryName();
+      if (damage != null
+          && damage.contains("has leader epoch")
+          && withRepairedEpochs.add(machine.node.id + "/" + directory)) {
+        logs.add(directory);
+      }
+    }
+    if (logs.isEmpty()) {
+      return false;
+    }
+    machine.hold(true);
+    Machine.Copy repaired = machine.copy();
+    for (Machine.DiskCopy disk : repaired.disks()) {
+      for (String log : logs) {
+        disk.logs().files().remove(log + "/" + LogDamage.FILE);
+        disk.logs().files().remove(log + "/" + FlushUnit.EPOCHS_FILE);
+      }
+    }
+    machine.restore(repaired);
+    machine.release();
+    return true;
   }
 
   /** What is left of purged topics. */
