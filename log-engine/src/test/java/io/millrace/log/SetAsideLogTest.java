@@ -548,6 +548,7 @@ class SetAsideLogTest {
 
     assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+    assertThat(fixture.manager.isUnnamed(ID)).isTrue();
     assertThat(fixture.manager.rebuild(ID, fixture.config).logEndOffset()).isZero();
 
     open(fixture, onlyUnnamedLog(fixture));
@@ -570,6 +571,8 @@ class SetAsideLogTest {
 
     assertThatThrownBy(() -> open(fixture, renamed)).isInstanceOf(LogStorageException.class);
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(renamed);
+    assertThat(fixture.manager.isUnnamed(renamed)).isTrue();
+    assertThat(fixture.manager.rebuild(renamed, fixture.config).logEndOffset()).isZero();
   }
 
   @Test
@@ -620,21 +623,19 @@ class SetAsideLogTest {
   }
 
   @Test
-  void idThatIsRepairedAfterAnUndeleteUnderAnotherName_leavesALogThatCanBeUndeleted()
-      throws IOException {
+  void idThatIsRepairedAfterAnUndeleteUnderAnotherName_bringsBackTheRecords() throws IOException {
     var renamed = new TopicPartitionId(ID.topicId(), "renamed", ID.partition());
     LogFixture fixture = deletedWithADamagedId();
-    assertThatThrownBy(() -> open(fixture, renamed)).isInstanceOf(LogStorageException.class);
+    assertThatThrownBy(() -> open(fixture, renamed))
+        .hasMessageContaining(ID.directoryName() + " cannot be recovered");
 
     repairId(fixture);
     fixture.manager.keep(ID);
     fixture.run();
 
-    fixture.manager.rebuildOnlyCopy(renamed, fixture.config);
-
-    assertThat(fixture.manager.setAsideLogs())
-        .extracting(SetAsideLog::reason)
-        .containsExactly(SetAsideLog.Reason.SUPERSEDED);
+    open(fixture, renamed);
+    assertThat(fixture.values()).containsExactly("a", "b", "c");
+    assertThat(fixture.manager.setAsideLogs()).isEmpty();
   }
 
   @Test

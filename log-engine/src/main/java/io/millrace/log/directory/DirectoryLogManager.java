@@ -368,7 +368,7 @@ public final class DirectoryLogManager implements LogManager {
     }
     for (Served served : directories) {
       if (!isNew && served.runtime().catalog().isUnreadable(id)) {
-        throw refuseUnreadable(served.runtime(), id);
+        throw refuseUnreadable(served.runtime(), id, id);
       }
     }
     freeName(id);
@@ -379,17 +379,20 @@ public final class DirectoryLogManager implements LogManager {
     return create(id, config);
   }
 
-  private LogStorageException refuseUnreadable(DirectoryRuntime runtime, TopicPartitionId id) {
-    if (runtime.catalog().hasUnnamedLog(id)) {
+  /**
+   * @param stored the replica under the name that its topic had when the files were written
+   */
+  private LogStorageException refuseUnreadable(
+      DirectoryRuntime runtime, TopicPartitionId id, TopicPartitionId stored) {
+    if (runtime.catalog().hasUnnamedLog(stored)) {
       String reason =
           "log %s/%s cannot be recovered: %s is missing or damaged. %s"
               .formatted(
                   runtime.root(),
-                  id.directoryName(),
+                  stored.directoryName(),
                   PartitionMetadata.FILE,
                   PartitionMetadata.remedy(id));
-      unopened.put(id, new Unnamed(runtime, reason));
-      return new LogStorageException(reason);
+      return refuseUnnamed(runtime, id, reason);
     }
     return new LogStorageException(
         "log "
@@ -397,13 +400,34 @@ public final class DirectoryLogManager implements LogManager {
             + " has a directory that could not be opened at the start; repair it and restart the node");
   }
 
+  /** A placeholder is never opened, because its offsets are made up. */
+  private LogStorageException refusePlaceholder(
+      DirectoryRuntime runtime, SetAsideDirectory placeholder, TopicPartitionId id) {
+    // Its note has the topic's former name, unless the note is lost.
+    TopicPartitionId stored = runtime.catalog().isUnreadable(id) ? id : placeholder.id();
+    if (runtime.catalog().isUnreadable(stored) && runtime.catalog().mayHaveUnnamedLog(stored)) {
+      return refuseUnreadable(runtime, id, stored);
+    }
+    return refuseUnnamed(
+        runtime,
+        id,
+        "log %s cannot be recovered: its %s was missing or damaged when the topic was deleted. 'millrace topics list --deleted' may show its records as an unnamed topic"
+            .formatted(id, PartitionMetadata.FILE));
+  }
+
+  private LogStorageException refuseUnnamed(
+      DirectoryRuntime runtime, TopicPartitionId id, String reason) {
+    unopened.put(id, new Unnamed(runtime, reason));
+    return new LogStorageException(reason);
+  }
+
   private PartitionLog reopenSetAside(
       DirectoryRuntime runtime, SetAsideDirectory aside, TopicPartitionId id, LogConfig config) {
     if (!runtime.isOnline()) {
       throw new LogStorageException("log " + id + " is offline with its directory");
     }
-    if (runtime.catalog().isUnreadable(id) && runtime.catalog().awaitsRepair(id)) {
-      throw refuseUnreadable(runtime, id);
+    if (runtime.catalog().hasPlaceholder(id)) {
+      throw refusePlaceholder(runtime, aside, id);
     }
     freeName(id);
     try {

@@ -198,14 +198,12 @@ final class LogCatalog {
     return create(id, logConfig);
   }
 
-  /**
-   * Whether only a placeholder was set aside, and a repair by hand can still bring back the log.
-   */
-  boolean awaitsRepair(TopicPartitionId id) {
+  /** Whether only a placeholder was set aside, because the log had no readable topic id. */
+  boolean hasPlaceholder(TopicPartitionId id) {
     try {
-      return mayHaveUnnamedLog(id) && setAsideLogs.hasPlaceholder(id);
+      return setAsideLogs.hasPlaceholder(id);
     } catch (IOException e) {
-      return true;
+      throw new LogStorageException("cannot open log " + id + " again: " + e.getMessage(), e);
     }
   }
 

@@ -32,8 +32,9 @@ sealed interface UnopenedLog {
   }
 
   /**
-   * Files without a readable topic id are at the log's path. They may belong to an earlier topic
-   * with this name, so they are never erased with the replica, and a rebuild sets them all aside.
+   * Files without a readable topic id are at the log's path, or were there when its topic was
+   * deleted. They may belong to an earlier topic with this name, so they are never erased with the
+   * replica, and a rebuild sets aside those that are in its way.
    */
   record Unnamed(DirectoryRuntime runtime, String reason) implements UnopenedLog {
     @Override
