@@ -165,6 +165,15 @@ public interface LogManager {
     return Set.of();
   }
 
+  /**
+   * The paths of the logs that stay where they are until an operator acts, because their topic is
+   * in doubt or their files cannot be read. Any thread.
+   */
+  @Internal
+  default List<String> ignoredLogs() {
+    return List.of();
+  }
+
   /** The set-aside logs of some topics. Can block on the disk; any thread. */
   @Internal
   default List<SetAsideLog> setAsideLogs(Predicate<Uuid> topics) {

@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -647,6 +648,23 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public Set<TopicPartitionId> unopenedLogs() {
     return new LinkedHashSet<>(unopened.keySet());
+  }
+
+  @Internal
+  @Override
+  public List<String> ignoredLogs() {
+    Set<String> paths = new TreeSet<>();
+    for (Served served : directories) {
+      DirectoryRuntime runtime = served.runtime();
+      runtime.catalog().unreadableNames().forEach(name -> paths.add(runtime.root() + "/" + name));
+    }
+    unopened.forEach(
+        (id, log) -> {
+          if (log instanceof Refused refused && refused.damage() == null) {
+            paths.add(refused.runtime().root() + "/" + id.directoryName());
+          }
+        });
+    return List.copyOf(paths);
   }
 
   @Override

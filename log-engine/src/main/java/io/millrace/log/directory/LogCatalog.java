@@ -162,6 +162,11 @@ final class LogCatalog {
     unreadable.addAll(names);
   }
 
+  /** The names that the start could not make sense of, and that no log has taken since. */
+  List<String> unreadableNames() {
+    return unreadable.stream().filter(name -> !logs.containsKey(name)).toList();
+  }
+
   /** Whether the start could not tell what is at the path of a log, and it is still there. */
   boolean isUnreadable(TopicPartitionId id) {
     return unreadable.contains(id.directoryName());

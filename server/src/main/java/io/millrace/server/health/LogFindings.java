@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -108,6 +109,38 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
             .collect(
                 Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
     setAside.forEach((topic, ofTopic) -> out.accept(setAside(topic, ofTopic)));
+    ignoredLogs(out);
+  }
+
+  /** Leaves out the logs that a replica waits for, because its partition has a finding. */
+  private void ignoredLogs(Consumer<Finding> out) {
+    Set<String> awaited =
+        logs.unopenedLogs().stream()
+            .filter(this::isAssigned)
+            .map(TopicPartitionId::directoryName)
+            .collect(Collectors.toSet());
+    for (String path : logs.ignoredLogs()) {
+      String name = path.substring(path.lastIndexOf('/') + 1);
+      if (!awaited.contains(name)) {
+        out.accept(ignored(path, name.substring(0, Math.max(0, name.lastIndexOf('-')))));
+      }
+    }
+  }
+
+  private Finding ignored(String path, String topic) {
+    return Check.STRAY_LOGS
+        .found(
+            Subject.ofReplica(nodeId, topic),
+            "Broker %s ignores %s, because it cannot read the files or tell their topic"
+                .formatted(nodeId, path))
+        .withAdvice(
+            "Make the files readable, and replace the content of partition.metadata with the two lines 'version: 0' and 'topic_id: ID', using the id of the topic that had this name. If the records are not needed, move the directory away. Then restart the node.",
+            "millrace topics list --deleted");
+  }
+
+  private boolean isAssigned(TopicPartitionId id) {
+    PartitionImage state = image.get().topics().partition(id.topicId(), id.partition());
+    return state != null && state.replicas().contains(nodeId);
   }
 
   private Finding damaged(TopicPartitionId id, String damage) {

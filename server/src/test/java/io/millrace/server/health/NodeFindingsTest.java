@@ -20,6 +20,8 @@ import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.Uuid;
@@ -33,12 +35,14 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeFindingsTest {
 
@@ -183,6 +187,51 @@ class NodeFindingsTest {
     ManualLoop.runAll(loop);
     clock.skip(Duration.ofSeconds(1));
     assertThat(checks()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logOfNoPartitionWhoseIdIsInDoubt_isReported_untilItIsRepaired(boolean isDisputed)
+      throws IOException {
+    var time = new ManualClock(0);
+    var loop = new ManualLoop("disk", time);
+    var storage = new SimulatedStorage("disk");
+    var disk = new LogDirectory(storage, loop, List.of(loop), List.of(loop), loop, Runnable::run);
+    LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
+    var id = new TopicPartitionId(new Uuid(1, 2), "old-orders", 0);
+    logs.getOrCreate(id, LogConfig.DEFAULT).appendAsLeader(Batches.of(0, "a"), 0);
+    ManualLoop.runAll(loop);
+    var stopped = logs.shutdown();
+    ManualLoop.runAll(loop);
+    assertThat(stopped).isCompleted();
+    if (isDisputed) {
+      PartitionMetadata.replace(storage, id.directoryName(), new Uuid(1, 3));
+    } else {
+      storage.cut(id.directoryName() + "/" + PartitionMetadata.FILE, 30);
+      storage.delete(LogDirectory.CHECKPOINT_FILE);
+      storage.delete(LogDirectory.CHECKPOINT_FILE + ".copy");
+    }
+
+    assertThat(replicaFindingsAfterAStart(disk, time))
+        .singleElement()
+        .satisfies(
+            found -> {
+              assertThat(found.is(Check.STRAY_LOGS)).isTrue();
+              assertThat(found.subject()).isEqualTo(Subject.ofReplica(1, "old-orders"));
+              assertThat(found.cause()).contains("disk/old-orders-0");
+              assertThat(found.kind().advice()).contains("'topic_id: ID'");
+            });
+
+    PartitionMetadata.replace(storage, id.directoryName(), id.topicId());
+    assertThat(replicaFindingsAfterAStart(disk, time)).isEmpty();
+  }
+
+  private static List<Finding> replicaFindingsAfterAStart(LogDirectory disk, ManualClock time) {
+    LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
+    List<Finding> found = new ArrayList<>();
+    new LogFindings(1, logs, () -> MetadataImage.EMPTY).replicas(found::add);
+    logs.abandon();
+    return found;
   }
 
   @ParameterizedTest
