@@ -220,19 +220,32 @@ public record ReportLogs(
     PartitionImage state = topic.partition(partition);
     return mayBeOfAnotherHistory(notes)
         && state != null
-        && needsComparison(topic.id(), state)
+        && needsComparison(topic.id(), state, notes)
         && !hasPrefixOf(notes.chosenSample(topic.id(), partition), topic.id(), partition);
   }
 
   /**
    * At the first start, the recovery has already judged the replicas that can be elected. After a
-   * restore, that says nothing about the log, but an only replica has no other log to differ from.
+   * restore, that says nothing about the log, but an only log has no other to differ from.
    */
-  private boolean needsComparison(Uuid topicId, PartitionImage state) {
+  private boolean needsComparison(Uuid topicId, PartitionImage state, RecoveryNotes notes) {
     return firstStart() != null
         ? !state.isr().contains(brokerId) && !state.eligible().contains(brokerId)
         : restored().getOrDefault(topicId, Map.of()).containsKey(state.partition())
-            && !state.replicas().equals(List.of(brokerId));
+            && !hasOnlyLog(topicId, state, notes);
+  }
+
+  /**
+   * If the chosen log had no sample, as for a deleted topic, all replicas that cannot be elected
+   * set their logs aside. They get new ones only from a leader.
+   */
+  private boolean hasOnlyLog(Uuid topicId, PartitionImage state, RecoveryNotes notes) {
+    return state.replicas().equals(List.of(brokerId))
+        || (state.isr().equals(List.of(brokerId))
+            && state.eligible().isEmpty()
+            && !state.hasLeader()
+            && state.leaderEpoch() == notes.epoch()
+            && notes.chosenSample(topicId, state.partition()) == null);
   }
 
   private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {

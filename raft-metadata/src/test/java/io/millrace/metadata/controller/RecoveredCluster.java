@@ -136,7 +136,9 @@ final class RecoveredCluster {
 
   /** The broker's disk has gone back to before the recovery. */
   RecoveredCluster restored(int broker) {
-    disk(broker).isRestored = true;
+    Disk disk = disk(broker);
+    disk.isRestored = true;
+    disk.logs.keySet().forEach(id -> disk.samples.putIfAbsent(id, Map.of(0, LogSample.UNKNOWN)));
     return this;
   }
 

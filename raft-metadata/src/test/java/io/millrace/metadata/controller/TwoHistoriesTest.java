@@ -119,6 +119,24 @@ class TwoHistoriesTest {
     assertThat(cluster.start(2)).isEmpty();
   }
 
+  @Test
+  void diskFromBeforeTheRecovery_keepsTheOnlyLogThatADeletedTopicHasLeft() {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .deleted("t")
+            .log(1, "t", Use.DELETED, 150)
+            .log(2, "t", Use.DELETED, 200)
+            .diverged(3)
+            .recover(true, Set.of(), 1, 2, 3);
+    assertThat(cluster.brokersThatSetLogsAside()).containsExactly(1);
+
+    cluster.restored(1).restored(2);
+
+    assertThat(cluster.start(1)).hasSize(1);
+    assertThat(cluster.start(2)).isEmpty();
+  }
+
   private static List<Integer> inSync(RecoveredCluster cluster) {
     return requireNonNull(cluster.image().topics().partition(cluster.id("t"), 0)).isr();
   }
