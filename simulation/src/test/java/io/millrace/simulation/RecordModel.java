@@ -114,10 +114,18 @@ final class RecordModel {
     /** Those of them whose harm has left no evidence. */
     final Set<Integer> harmedSilently = new TreeSet<>();
 
-    /** The brokers whose disks have looked restored since all replicas were last read. */
+    /**
+     * The brokers that have looked restored, or were in sync with a shortened leader, since all
+     * replicas were last read.
+     */
     final Set<Integer> distrusted = new TreeSet<>();
 
     int leader = PartitionImage.NO_LEADER;
+
+    /**
+     * Whether the last leader's log may have lost its end unnoticed, or is a copy of such a log.
+     */
+    boolean hasShortenedLeader;
 
     /** Whether the partition became lost while its topic was in service, and has been so since. */
     boolean wasLostInService;
@@ -391,6 +399,9 @@ final class RecordModel {
             place,
             isInService(image, topic.id()) ? state.leader() : PartitionImage.NO_LEADER,
             image);
+        if (partition.hasShortenedLeader && partition.leader != PartitionImage.NO_LEADER) {
+          partition.distrusted.addAll(state.isr()); // a replica that was down may prove their loss
+        }
         partition.holders.addAll(state.replicas());
         partition.wasUndeletedAsLost |=
             state.lost() && isInService(image, topic.id()) && !isInService(previous, topic.id());
@@ -476,7 +487,9 @@ final class RecordModel {
             .filter(id -> brokers.isServing(id) && competes.test(id))
             .filter(id -> !isStandIn || id != leader)
             .toList();
+    partition.hasShortenedLeader &= partition.distrusted.contains(leader);
     if (!trusted.isEmpty() && partition.harmed.containsAll(running)) {
+      partition.hasShortenedLeader = true;
       Set<Item> present =
           isStandIn ? new HashSet<>(brokers.itemsOf(leader, place).values()) : Set.of();
       excuse(
@@ -864,6 +877,7 @@ final class RecordModel {
     Partition partition = partition(place);
     partition.harmed.clear();
     partition.distrusted.clear();
+    partition.hasShortenedLeader = false;
     partition.harmedSilently.clear();
     partition.isRecovering = false;
     partition.withoutId.clear();
