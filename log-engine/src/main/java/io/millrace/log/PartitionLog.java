@@ -341,6 +341,15 @@ public interface PartitionLog {
   @Internal
   default void rejectUnexplainedGap() {}
 
+  /**
+   * The end with which this log competes against other copies. It is below {@link #logEndOffset} if
+   * the base offset of the last batch looks damaged, because that would make any log the longest.
+   */
+  @Internal
+  default long credibleEndOffset() {
+    return logEndOffset();
+  }
+
   /** Takes this log out of service and marks all of it as damaged, so that it is copied again. */
   default void markOutdated(String reason) {
     takeOutOfService(reason);

@@ -173,6 +173,53 @@ final class LogRecoveryTest {
     assertThat(fixture.log.logEndOffset()).isEqualTo(2);
   }
 
+  /** The second batch has moved from offset 1 to 257, and no checkpoint covers it. */
+  private static LogFixture withMovedLastBatch(String policy) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);
+    fixture.append("a");
+    long size = fixture.log.sizeInBytes();
+    fixture.append("b");
+    fixture.disk.corrupt(FIRST_SEGMENT, size + 6);
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+    return fixture;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "compact"})
+  void movedLastBatch_neverMakesItsLogLookLonger(String policy) throws IOException {
+    LogFixture fixture = withMovedLastBatch(policy);
+    assertThat(fixture.manager.logs())
+        .singleElement()
+        .matches(log -> log.logEndOffset() > 2 && log.credibleEndOffset() == 2);
+
+    for (int start = 0; start < 3; start++) {
+      fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
+      fixture.log.rejectUnexplainedGap();
+      fixture.clock.advanceMillis(10_000); // lets the checkpoint be written
+      fixture.run();
+      assertThat(fixture.log.credibleEndOffset()).isEqualTo(1);
+      if (start == 0) {
+        fixture.killAndReopen();
+      } else {
+        fixture.stopAndReopen();
+      }
+    }
+  }
+
+  @Test
+  void movedLastBatch_isStillFound_ifItsTopicWasDeletedBeforeTheLogWasUsed() throws IOException {
+    LogFixture fixture = withMovedLastBatch("delete");
+    fixture.manager.keep(LogFixture.ID);
+    fixture.run();
+
+    assertThat(fixture.manager.keptEnds().values())
+        .extracting(EpochEnd::endOffset)
+        .containsExactly(2L);
+    assertThat(fixture.manager.getOrCreate(LogFixture.ID, fixture.config).damage())
+        .contains("no offset 1 before its last batch");
+  }
+
   @ParameterizedTest
   @CsvSource({"delete, 3, true", "compact, 2, true", "compact, 3, false"})
   void gapBeforeTheLastBatch_isDamageUnlessACompactionHasReachedIt(

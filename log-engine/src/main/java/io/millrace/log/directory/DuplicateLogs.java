@@ -32,7 +32,9 @@ final class DuplicateLogs {
   private record Open(LogCatalog catalog, SegmentedLog log) implements Copy {
     @Override
     public LogExtent extent() {
-      return LogExtent.endingAt(log.latestEpoch(), log.logEndOffset(), log.damage() == null);
+      long end = log.credibleEndOffset();
+      return LogExtent.endingAt(
+          log.latestEpoch(), end, log.damage() == null && end == log.logEndOffset());
     }
 
     @Override

@@ -89,7 +89,7 @@ final class LogFlusher {
     log.writeStaged();
     Segment active = state.segments.active();
     // An index would confirm a base offset that may be damaged.
-    Segment.IndexBytes index = state.gapBeforeEnd < 0 ? active.seal() : null;
+    Segment.IndexBytes index = state.doubtfulGap() < 0 ? active.seal() : null;
     if (index != null) {
       state.unit.segmentSealed(active, index);
     }

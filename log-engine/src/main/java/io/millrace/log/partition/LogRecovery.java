@@ -240,12 +240,26 @@ public final class LogRecovery {
     isOnlyInspected = true;
     RecoveredLog log = recover(producers);
     closeSegments();
+    long end = credibleEnd(log.logEnd(), log.gapBeforeEnd(), log.cleanedTo());
     boolean isIntact =
-        log.damage() == null && !lacksStart && firstStoredOffset(log.segments()) <= log.logStart();
+        log.damage() == null
+            && end == log.logEnd()
+            && !lacksStart
+            && firstStoredOffset(log.segments()) <= log.logStart();
     List<LeaderEpochs.Start> epochs = log.epochs().starts();
     long lastEpochStart = epochs.isEmpty() ? log.logEnd() : epochs.get(epochs.size() - 1).offset();
-    return LogExtent.endingAt(log.epochs().latest(), log.logEnd(), isIntact)
+    return LogExtent.endingAt(log.epochs().latest(), end, isIntact)
         .with(lastEpochStart, log.highWatermark());
+  }
+
+  /**
+   * The end of a log whose topic's configs are not known. After the compacted part, a gap before
+   * the last batch is most likely a damaged base offset, so that batch proves only one more offset.
+   *
+   * @param gap -1 if there is none
+   */
+  static long credibleEnd(long logEnd, long gap, long compactedEnd) {
+    return gap >= compactedEnd && gap >= 0 ? gap + 1 : logEnd;
   }
 
   private void closeSegments() {

@@ -79,10 +79,21 @@ public final class LogState {
    * The first offset missing before the last batch, if a crash may have damaged the base offset of
    * that batch; else -1.
    */
-  long gapBeforeEnd;
+  volatile long gapBeforeEnd;
 
   /** The same offset, once it has turned out to lie after the compacted part of a compacted log. */
   long unexplainedGap = -1;
+
+  /** Set if that gap has turned out to be damage. */
+  volatile @Nullable MovedBatch movedBatch;
+
+  /**
+   * A last batch whose base offset is too high.
+   *
+   * @param offset where it belongs
+   * @param logEnd where it appears to end
+   */
+  record MovedBatch(long offset, long logEnd) {}
 
   /** Whether segments from before a rebuild are kept; see {@link FormerSegments}. */
   volatile boolean hasFormerSegments;
@@ -212,6 +223,17 @@ public final class LogState {
       unit.segmentWritten(first);
       unit.namesChanged();
     }
+  }
+
+  /**
+   * The first offset of a gap before the last batch that is damage, or has not been judged yet;
+   * else -1. Any thread.
+   */
+  long doubtfulGap() {
+    MovedBatch moved = movedBatch;
+    return moved != null && damage != null && moved.logEnd == offsets.logEndAcquire()
+        ? moved.offset
+        : gapBeforeEnd;
   }
 
   /** The damage with the lowest offset, which includes lost oldest segments. Any thread. */

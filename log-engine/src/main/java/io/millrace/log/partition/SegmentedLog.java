@@ -869,20 +869,36 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   private void rejectGap(long gap) {
+    if (gap < 0) {
+      return;
+    }
+    state.movedBatch = new LogState.MovedBatch(gap, logEndOffset());
     LogDamage known = state.damage; // A rebuild must begin at the earliest damage.
-    if (gap >= 0 && (known == null || gap < known.offset())) {
+    if (known == null || gap < known.offset()) {
       repair.damageFound(
           new LogDamage(gap, state.path() + " has no offset " + gap + " before its last batch"));
     }
   }
 
+  @Internal
+  @Override
+  public long credibleEndOffset() {
+    long gap = state.doubtfulGap();
+    if (gap >= 0 && gap != state.gapBeforeEnd) {
+      return Math.max(gap, logStartOffset());
+    }
+    return LogRecovery.credibleEnd(logEndOffset(), gap, compactedEnd());
+  }
+
+  /** The next start must find a doubtful gap again, so no recovery point may confirm it. */
+  private long beforeDoubtfulGap(long end) {
+    long gap = state.doubtfulGap();
+    return gap < 0 ? end : Math.min(end, Math.max(gap, logStartOffset()));
+  }
+
   /** The entry of this log for the next checkpoint. */
   public OffsetsCheckpoint.Entry checkpointEntry() {
-    long end = Math.min(state.flushedEnd, state.truncation.recoveryPointLimit());
-    long gap = state.gapBeforeEnd;
-    if (gap >= 0) { // The next start must find a gap that nobody has judged yet.
-      end = Math.min(end, Math.max(gap, logStartOffset()));
-    }
+    long end = beforeDoubtfulGap(Math.min(state.flushedEnd, state.truncation.recoveryPointLimit()));
     state.checkpointedEnd = Math.max(state.checkpointedEnd, end);
     return entryUpTo(end);
   }
@@ -894,7 +910,7 @@ public final class SegmentedLog implements PartitionLog {
 
   /** As {@link #checkpointEntry}, for an offline log, which no longer changes. Any thread. */
   public OffsetsCheckpoint.Entry lastCheckpointEntry() {
-    return entryUpTo(state.flushedEnd);
+    return entryUpTo(beforeDoubtfulGap(state.flushedEnd));
   }
 
   private OffsetsCheckpoint.Entry entryUpTo(long recoveryPoint) {

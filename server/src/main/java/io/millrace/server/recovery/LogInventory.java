@@ -152,12 +152,12 @@ public final class LogInventory {
   }
 
   private static LogExtent extentOf(PartitionLog log) {
-    long end = log.logEndOffset();
+    long end = log.credibleEndOffset();
     int epoch = log.epochBefore(end);
     long epochStart = epoch > 0 ? log.endOffsetForEpoch(epoch - 1).endOffset() : -1;
     // An empty log may know the epoch of its last record.
     long start = Math.min(log.logStartOffset(), epoch < 0 ? end : end - 1);
-    return LogExtent.endingAt(epoch, end, log.damage() == null)
+    return LogExtent.endingAt(epoch, end, log.damage() == null && end == log.logEndOffset())
         .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark());
   }
 
