@@ -29,10 +29,10 @@ public record LogEvidence(LastStop lastStop, IdFile idFile, Entry entry, Set<Sig
 
   /** Further observations, which matter only if the id is not {@link IdFile#INTACT}. */
   public enum Sign {
-    /** A segment has bytes, or a rebuild has left former segments. */
+    /** A segment has bytes or begins after offset 0, or a rebuild has left former segments. */
     RECORDS,
-    /** A flush has written leader epochs. */
-    EPOCHS,
+    /** The log has leader epochs or a start mark, which are written after the id is durable. */
+    DURABLE,
     /** The journal had records for the directory. */
     IN_JOURNAL,
     /** An earlier start has left a note of damage. */
@@ -94,7 +94,7 @@ public record LogEvidence(LastStop lastStop, IdFile idFile, Entry entry, Set<Sig
 
   private boolean mayHaveBeenFlushed() {
     boolean mayHaveLostItsEntry = idFile == IdFile.DAMAGED && lastStop == LastStop.UNKNOWN;
-    return has(Sign.NOTE) || (has(Sign.RECORDS) && (has(Sign.EPOCHS) || mayHaveLostItsEntry));
+    return has(Sign.NOTE) || (has(Sign.RECORDS) && (has(Sign.DURABLE) || mayHaveLostItsEntry));
   }
 
   private boolean has(Sign sign) {

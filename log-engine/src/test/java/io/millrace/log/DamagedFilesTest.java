@@ -508,6 +508,36 @@ class DamagedFilesTest {
   void logThatNoCheckpointNamesYet_survivesHarmToItsTopicId(Harm harm) throws IOException {
     LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("acknowledged");
+    harmAndRepairTopicId(fixture, harm);
+
+    assertThat(fixture.values()).containsExactly("acknowledged");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
+  void emptiedLogThatNoCheckpointNamesYet_keepsItsEndAfterHarmToItsTopicId(Harm harm)
+      throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.log.truncateFullyAndStartAt(7);
+    fixture.run();
+    harmAndRepairTopicId(fixture, harm);
+
+    assertThat(fixture.log.logEndOffset()).isEqualTo(7);
+  }
+
+  @Test
+  void newLogThatSkipsToAnOffset_survivesAPowerCutAsSoonAsThatEndIsDurable() {
+    LogFixture fixture = new LogFixture();
+    fixture.log.truncateFullyAndStartAt(7);
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(7);
+
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.getOrCreate(ID, fixture.config, false).logEndOffset()).isEqualTo(7);
+  }
+
+  private static void harmAndRepairTopicId(LogFixture fixture, Harm harm) throws IOException {
     fixture.disk.kill();
     byte[] harmed = harm.of(AtomicFile.read(fixture.disk, TOPIC_ID), null);
     fixture.disk.delete(TOPIC_ID);
@@ -517,11 +547,10 @@ class DamagedFilesTest {
 
     fixture.reopenDirectory();
     assertThatThrownBy(() -> fixture.manager.getOrCreate(ID, fixture.config, false))
-        .hasMessageContaining("could not be opened");
+        .hasMessageContaining("partition.metadata is missing or damaged");
 
     AtomicFile.writeUnsynced(fixture.disk, TOPIC_ID, topicIdFile(ID.topicId()));
     fixture.killAndReopen();
-    assertThat(fixture.values()).containsExactly("acknowledged");
   }
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ class LogEvidenceTest {
           "UNNAMED: IN_JOURNAL",
           "IGNORE: NOT_A_LOG",
           "UNNAMED: NOTE",
-          "UNNAMED: RECORDS EPOCHS",
+          "UNNAMED: RECORDS DURABLE",
           "UNNAMED: RECORDS DAMAGED UNKNOWN",
           "IGNORE: RECORDS",
           "IGNORE: MISSING",

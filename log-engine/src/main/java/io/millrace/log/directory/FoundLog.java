@@ -48,11 +48,14 @@ record FoundLog(@Nullable TopicPartitionId id, Occupant occupant, LogEvidence ev
       if (storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
         signs.add(Sign.NOTE);
       }
-      if (LogRecovery.hasRecords(storage, name) || new FormerSegments(storage, name).exist()) {
+      // A log whose records were all deleted or uploaded still decides which offset comes next.
+      if (LogRecovery.hasRecords(storage, name)
+          || LogRecovery.lastBase(storage, name) > 0
+          || new FormerSegments(storage, name).exist()) {
         signs.add(Sign.RECORDS);
       }
-      if (LogRecovery.hasEpochs(storage, name)) {
-        signs.add(Sign.EPOCHS);
+      if (LogRecovery.hasEpochs(storage, name) || LogRecovery.hasStartMark(storage, name)) {
+        signs.add(Sign.DURABLE);
       }
       if (known != null && LogRecovery.matches(storage, known)) {
         signs.add(Sign.MATCHES_ENTRY);

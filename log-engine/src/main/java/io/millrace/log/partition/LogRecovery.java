@@ -694,6 +694,12 @@ public final class LogRecovery {
     }
   }
 
+  /** Whether a log was emptied and started after offset 0. */
+  @Internal
+  public static boolean hasStartMark(LogStorage storage, String directory) throws IOException {
+    return StartMark.highestUpTo(Long.MAX_VALUE, storage.list(directory)) > 0;
+  }
+
   /** Whether any segment in a directory has bytes. */
   public static boolean hasRecords(LogStorage storage, String directory) throws IOException {
     for (long base : bases(storage.list(directory), SegmentFiles.LOG)) {

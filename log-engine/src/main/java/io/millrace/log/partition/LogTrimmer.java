@@ -166,6 +166,11 @@ final class LogTrimmer {
     state.settleSwap();
     log.releaseJournal();
     state.overtakeFlush();
+    if (state.flushedEnd == 0 && offset > 0) {
+      // The new end counts as durable at once, and a new log may never have been flushed.
+      PartitionMetadata.force(state.storage, state.directory());
+      state.storage.syncDirectory("");
+    }
     // Removing several segments at once may leave a gap after a crash. With the recovery point
     // lowered, recovery scans every segment and finds it.
     state.flushedEnd =
