@@ -48,7 +48,9 @@ final class BatchFinder {
     ByteBuffer buffer = ByteBuffer.wrap(segment);
     for (int at = 0; at + RecordBatch.HEADER_SIZE <= segment.length; ) {
       long size = (long) RecordBatch.LOG_OVERHEAD + buffer.getInt(at + LENGTH_AT);
-      if (size < RecordBatch.HEADER_SIZE || size > segment.length - at) {
+      if (size < RecordBatch.HEADER_SIZE
+          || size > segment.length - at
+          || segment[at + MAGIC_AT] != RecordBatch.MAGIC) {
         break;
       }
       RecordBatch batch = new RecordBatch(buffer, at);
