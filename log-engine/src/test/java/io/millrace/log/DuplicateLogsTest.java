@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static io.millrace.log.LogFixture.ID;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.segment.SegmentFiles;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two disks of a broker each have a log of the same replica. */
 class DuplicateLogsTest {
+  /** The replica before its topic was undeleted under another name. */
+  private static final TopicPartitionId FORMER =
+      new TopicPartitionId(ID.topicId(), "former", ID.partition());
+
   private final LogFixture fixture = new LogFixture();
   private final SimulatedStorage second = new SimulatedStorage("disk-b");
 
@@ -64,12 +70,7 @@ class DuplicateLogsTest {
   @ValueSource(booleans = {false, true})
   void staleEntryOfAMovedLog_doesNotDisplaceThatLog(boolean isAside) throws IOException {
     write(fixture.disk, false, "a");
-    fixture.manager.shutdown();
-    fixture.run();
-    for (String file : fixture.disk.list("orders-3")) {
-      fixture.disk.delete("orders-3/" + file);
-    }
-    fixture.disk.delete("orders-3");
+    stopAndRemove(ID);
     write(second, isAside, "a", "b");
 
     start(fixture.disk, second);
@@ -99,6 +100,65 @@ class DuplicateLogsTest {
         .returns(SetAsideLog.Reason.SUPERSEDED, SetAsideLog::reason);
   }
 
+  @ParameterizedTest
+  @MethodSource("states")
+  void logsWithDifferentNames_areComparedWhenTheyAreSetAside(
+      boolean oldClosesFirst, boolean oldOpensFirst, boolean sharesDisk) {
+    eraseTheEmptyLog();
+    SimulatedStorage outdated = oldOpensFirst ? fixture.disk : second;
+    SimulatedStorage other = oldOpensFirst ? second : fixture.disk;
+    write(outdated, FORMER, false, "a");
+    write(sharesDisk ? outdated : other, false, "a", "b");
+    start(fixture.disk, second);
+
+    (oldClosesFirst ? List.of(FORMER, ID) : List.of(ID, FORMER)).forEach(fixture.manager::keep);
+
+    assertOnlyTheNewerLogHasTheId();
+  }
+
+  @Test
+  void staleEntryOfALogThatWasRenamedAndMoved_isForgotten() throws IOException {
+    eraseTheEmptyLog();
+    write(fixture.disk, FORMER, false, "a");
+    stopAndRemove(FORMER);
+    write(second, false, "a", "b");
+
+    start(fixture.disk, second);
+
+    assertThat(fixture.manager.unopenedLogs()).isEmpty();
+  }
+
+  @Test
+  void outdatedLogWithAFormerName_doesNotStandInForAMissingOne() throws IOException {
+    write(fixture.disk, false, "a", "b");
+    stopAndRemove(ID);
+    write(second, FORMER, false, "a");
+    start(second, fixture.disk);
+
+    List.of(FORMER, ID).forEach(fixture.manager::keep);
+    fixture.run();
+
+    assertThatThrownBy(() -> fixture.manager.getOrCreate(ID, fixture.config, false))
+        .isInstanceOf(LogStorageException.class);
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+  }
+
+  /** The fixture begins with one. */
+  private void eraseTheEmptyLog() {
+    fixture.manager.keep(ID);
+    fixture.run();
+  }
+
+  /** The checkpoint still names the log. */
+  private void stopAndRemove(TopicPartitionId id) throws IOException {
+    fixture.manager.shutdown();
+    fixture.run();
+    for (String file : fixture.disk.list(id.directoryName())) {
+      fixture.disk.delete(id.directoryName() + "/" + file);
+    }
+    fixture.disk.delete(id.directoryName());
+  }
+
   private void assertOnlyTheNewerLogHasTheId() {
     fixture.manager.keep(ID);
     fixture.run();
@@ -112,12 +172,17 @@ class DuplicateLogsTest {
   }
 
   private void write(SimulatedStorage disk, boolean isSetAside, String... values) {
+    write(disk, ID, isSetAside, values);
+  }
+
+  private void write(
+      SimulatedStorage disk, TopicPartitionId id, boolean isSetAside, String... values) {
     start(disk);
-    fixture.log = fixture.manager.getOrCreate(ID, fixture.config);
+    fixture.log = fixture.manager.getOrCreate(id, fixture.config);
     Stream.of(values).forEach(fixture::append);
     if (isSetAside) {
       fixture.log.takeOutOfService("deleted");
-      fixture.manager.keep(ID);
+      fixture.manager.keep(id);
       fixture.run();
     }
   }

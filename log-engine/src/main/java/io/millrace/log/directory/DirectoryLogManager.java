@@ -29,6 +29,7 @@ import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.removal.SetAsideDirectory;
+import io.millrace.log.removal.SetAsideDirectory.Key;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
@@ -203,16 +204,34 @@ public final class DirectoryLogManager implements LogManager {
     return manager;
   }
 
-  /** A log that is missing in one directory may have been moved to another. */
+  /** A log that is missing may have got another directory, another name, or both. */
   private void forgetMovedLogs(boolean areInUse) {
+    Map<Key, Long> ends = new HashMap<>();
+    logs().forEach(log -> ends.merge(Key.of(log.id()), log.logEndOffset(), Math::max));
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
       if (unopened.get(id) instanceof Refused refused
-          && directories.stream()
-              .anyMatch(one -> DuplicateLogs.isMovedTo(one.runtime(), id, refused, areInUse))) {
+          && (isMoved(id, refused, areInUse) || wasRenamed(id, refused, ends))) {
         refused.runtime().forget(id);
         unopened.remove(id);
       }
     }
+  }
+
+  private boolean isMoved(TopicPartitionId id, Refused refused, boolean areInUse) {
+    return directories.stream()
+        .anyMatch(one -> DuplicateLogs.isMovedTo(one.runtime(), id, refused, areInUse));
+  }
+
+  /**
+   * An old checkpoint has the name that a topic had before it was undeleted under another.
+   *
+   * @param ends of all open logs
+   */
+  private static boolean wasRenamed(TopicPartitionId id, Refused refused, Map<Key, Long> ends) {
+    OffsetsCheckpoint.Entry known = refused.known();
+    return known != null
+        && ends.getOrDefault(Key.of(id), -1L) >= known.recoveryPoint()
+        && refused.runtime().catalog().isMissing(id);
   }
 
   private Opening lock(LogDirectory directory) {
@@ -704,12 +723,18 @@ public final class DirectoryLogManager implements LogManager {
     }
     SegmentedLog log = log(id);
     if (log != null && holderOf(log).isOnline()) {
-      holderOf(log).catalog().setAside(log, reason, null);
+      LogCatalog holder = holderOf(log).catalog();
+      boolean isOutdated =
+          directories.stream()
+              .anyMatch(one -> DuplicateLogs.yieldsToClosed(one.runtime(), log, holder));
+      holder.setAside(log, isOutdated ? Reason.SUPERSEDED : reason, null);
     }
     UnopenedLog found = unopened.get(id);
     // A log that is merely unreadable stays, because its newest records may be in the journal.
     if (found != null && found.isDamaged()) {
-      setAsideUnopened(id, reason, null);
+      boolean isOutdated =
+          found instanceof Refused refused && isMoved(id, refused, /* areInUse= */ false);
+      setAsideUnopened(id, isOutdated ? Reason.SUPERSEDED : reason, null);
     }
     if (reason == Reason.DELETED && log == null && found == null) {
       lacksDeletedLog |=

@@ -229,22 +229,11 @@ final class DirectoryOpener {
 
       if (known.recoveryPoint() > known.logStart()
           && !storage.exists(id.directoryName())
-          && !names.contains(LogEraser.deletedName(id))
-          && !wasRenamed(runtime, known)) {
+          && !names.contains(LogEraser.deletedName(id))) {
         boolean isInJournal = unreadable.contains(id.directoryName());
         refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);
       }
     }
-  }
-
-  /** An old checkpoint has the name that a topic had before it was undeleted under another. */
-  private static boolean wasRenamed(DirectoryRuntime runtime, OffsetsCheckpoint.Entry known) {
-    return runtime.logs().stream()
-        .anyMatch(
-            log ->
-                log.id().topicId().equals(known.id().topicId())
-                    && log.id().partition() == known.id().partition()
-                    && log.logEndOffset() >= known.recoveryPoint());
   }
 
   private static boolean looksLikePartition(String name) {

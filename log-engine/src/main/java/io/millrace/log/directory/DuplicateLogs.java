@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * was created elsewhere while its directory was offline, or if a restored disk still has a log that
  * has since moved to another disk. Either log may be open or set aside. The outdated log gets a new
  * topic id, so that neither an election nor an undelete can use it.
+ *
+ * <p>Open logs with different topic names are compared only when they are set aside.
  */
 final class DuplicateLogs {
 
@@ -102,6 +104,24 @@ final class DuplicateLogs {
       supersedeOrFail(copy, other);
     }
     return !isBehind;
+  }
+
+  /**
+   * Compares a log that is about to be set aside with its twin in a directory, if that has been set
+   * aside already. Supersedes the twin if the log is ahead.
+   *
+   * @return whether the twin stays, so that the log must be superseded
+   */
+  static boolean yieldsToClosed(DirectoryRuntime other, SegmentedLog log, LogCatalog holder) {
+    SetAsideDirectory twin = other.catalog().setAsideLogs().get(log.id());
+    if (twin == null || !other.isOnline()) {
+      return false;
+    }
+    if (!isAhead(new Open(holder, log), new Closed(other.catalog(), twin))) {
+      return true;
+    }
+    other.catalog().setAsideLogs().supersede(twin.id(), null);
+    return false;
   }
 
   private static @Nullable Copy copyIn(LogCatalog catalog, TopicPartitionId id) {
