@@ -28,6 +28,7 @@ import io.millrace.simulation.RecordModel.Content;
 import io.millrace.simulation.RecordModel.Item;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +62,9 @@ final class Operator {
 
   /** The damaged partitions whose election was forced during this repair. */
   private final Set<Place> forced = new HashSet<>();
+
+  /** The partitions whose forced election may still be under way. */
+  private final Set<Place> electing = new HashSet<>();
 
   /** The logs whose epochs were read again during this repair. A second attempt would not help. */
   private final Set<String> withRepairedEpochs = new HashSet<>();
@@ -182,28 +186,51 @@ final class Operator {
     if (!life.machines.stream().allMatch(Machine::isServing)) {
       return;
     }
-    for (TopicImage topic : life.topics()) {
-      for (PartitionImage state : topic.partitions()) {
-        if (where.test(state)) {
-          Place place = new Place(topic.id(), state.partition());
-          if (model.needsItsIdsRepaired(place) && repairFiles()) {
-            return; // The finding advises this repair first.
-          }
-          cluster.reach("loss accepted");
-          cluster.note("unclean election for " + topic.name() + " " + state);
-          if (state.lost()) {
-            model.checkMayBeLost(place);
-          }
-          model.acceptLoss(
-              place,
-              bestCopy(topic, state),
-              !state.replicas().stream().allMatch(id -> isOnline(id, place)));
-          cluster.ask(
-              new ElectLeaders(
-                  true, List.of(new ElectLeaders.Partition(topic.name(), state.partition()))));
-        }
-      }
+    if (partitions(where).keySet().stream().anyMatch(model::needsItsIdsRepaired) && repairFiles()) {
+      return; // The finding advises this repair first.
     }
+    partitions(where).forEach(this::forceElection);
+  }
+
+  private Map<Place, TopicImage> partitions(Predicate<PartitionImage> where) {
+    Map<Place, TopicImage> found = new LinkedHashMap<>();
+    for (TopicImage topic : life.topics()) {
+      topic.partitions().stream()
+          .filter(where)
+          .forEach(state -> found.put(new Place(topic.id(), state.partition()), topic));
+    }
+    return found;
+  }
+
+  private void forceElection(Place place, TopicImage topic) {
+    PartitionImage state = topic.partitions().get(place.partition());
+    cluster.reach("loss accepted");
+    cluster.note("unclean election for " + topic.name() + " " + state);
+    if (state.lost()) {
+      model.checkMayBeLost(place);
+    }
+    model.acceptLoss(
+        place,
+        bestCopy(topic, state),
+        !state.replicas().stream().allMatch(id -> isOnline(id, place)));
+    electing.add(place);
+    cluster.ask(
+        new ElectLeaders(
+            true, List.of(new ElectLeaders.Partition(topic.name(), state.partition()))));
+  }
+
+  /** Call before a restart, because a broker that is down misses an election. */
+  private void awaitElections() {
+    long end = now() + SECOND;
+    while (now() < end && electing.stream().anyMatch(this::lacksLeader)) {
+      cluster.time().runFor(SECOND / 100);
+    }
+    electing.clear();
+  }
+
+  private boolean lacksLeader(Place place) {
+    PartitionImage state = life.image().topics().partition(place.topicId(), place.partition());
+    return state != null && !state.hasLeader();
   }
 
   private boolean isOnline(int broker, Place place) {
@@ -311,6 +338,7 @@ final class Operator {
 
   /** Returns false if no file needs a repair by hand. */
   private boolean repairFiles() {
+    awaitElections();
     boolean any = false;
     for (FileDamage damage : damages) {
       any |= damage.repairIds();
