@@ -479,6 +479,12 @@ final class ClusterLife implements RecordModel.Brokers {
   }
 
   @Override
+  public boolean hasOpenLog(int broker, Place place) {
+    return machine(broker).node.logs().stream()
+        .anyMatch(log -> place.equals(new Place(log.id().topicId(), log.id().partition())));
+  }
+
+  @Override
   public Map<Long, RecordModel.Item> itemsOf(int broker, Place place) {
     return machine(broker).itemsOf(place);
   }

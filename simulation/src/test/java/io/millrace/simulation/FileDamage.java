@@ -148,6 +148,7 @@ final class FileDamage {
     if (hasStaleMark) {
       model.looksRestored(id);
     }
+    model.damagedSegments(id, harmedTopics::contains);
     model.damagedIds(id, topicsWithoutId::contains);
     model.damagedNotes(id, topicsWithoutNote::contains);
     if (wasClean) {

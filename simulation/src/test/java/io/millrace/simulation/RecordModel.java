@@ -92,6 +92,8 @@ final class RecordModel {
   interface Brokers {
     boolean isServing(int broker);
 
+    boolean hasOpenLog(int broker, Place place);
+
     /** The readable records in a broker's open log, committed or not, by offset. */
     Map<Long, Item> itemsOf(int broker, Place place);
 
@@ -110,6 +112,9 @@ final class RecordModel {
 
     /** The brokers whose logs a fault may have changed since all replicas were last read. */
     final Set<Integer> harmed = new TreeSet<>();
+
+    /** Those of them whose segments may be damaged, which only a read would show. */
+    final Set<Integer> withDamagedSegments = new TreeSet<>();
 
     /** Those of them whose harm has left no evidence. */
     final Set<Integer> harmedSilently = new TreeSet<>();
@@ -575,6 +580,11 @@ final class RecordModel {
     }
   }
 
+  /** Makes the harm to these logs last until they are read or gone. Excuses no record. */
+  void damagedSegments(int broker, Predicate<Uuid> topics) {
+    placesOf(topics).forEach(place -> partition(place).withDamagedSegments.add(broker));
+  }
+
   /** A broker's logs of some topics have lost their topic ids. Excuses no record. */
   void damagedIds(int broker, Predicate<Uuid> topics) {
     partitions.forEach(
@@ -817,6 +827,10 @@ final class RecordModel {
         (id, content) -> brokers.startsAfter(id, log, wantedKeysBefore(partition, content)));
     replicas.forEach(
         (id, content) -> check(place, topic + " " + place + " on broker " + id, content));
+    // Nobody has read the log of a former replica, and a move can take it back into service.
+    partition.withDamagedSegments.removeIf(
+        id -> replicas.containsKey(id) || !brokers.hasOpenLog(id, place));
+    partition.withDamagedSegments.forEach(id -> harm(id, place, (offset, item) -> false));
   }
 
   private Set<String> wantedKeysBefore(Partition partition, Content content) {
