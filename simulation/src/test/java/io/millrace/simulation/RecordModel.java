@@ -483,9 +483,10 @@ final class RecordModel {
     IntPredicate competes = id -> image.cluster().serves(id, place.topicId(), place.partition());
     PartitionImage last = previous.topics().partition(place.topicId(), place.partition());
     boolean isStandIn = last != null && !last.lost() && !last.isElectable(leader);
+    IntPredicate wasCandidate = id -> last != null && last.isElectable(id) && competes.test(id);
     List<Integer> trusted =
         partition.harmedSilently.stream()
-            .filter(id -> id == leader || (isStandIn && last.isElectable(id) && competes.test(id)))
+            .filter(id -> id == leader || (isStandIn && wasCandidate.test(id)))
             .toList();
     List<Integer> running =
         partition.electable.stream()

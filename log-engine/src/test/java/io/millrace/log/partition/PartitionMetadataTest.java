@@ -54,7 +54,7 @@ final class PartitionMetadataTest {
     String changed = whole.replace(ID.topicId().toString(), new Uuid(1, 3).toString());
     for (int i = whole.indexOf("crc32c"); i < whole.length(); i++) {
       char[] text = changed.toCharArray();
-      text[i] ^= 1;
+      text[i] = (char) (text[i] ^ 1);
       store(new String(text));
 
       assertThat(PartitionMetadata.read(disk, DIRECTORY)).as("byte %d", i).isNull();
