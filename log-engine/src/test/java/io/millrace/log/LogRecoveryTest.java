@@ -220,8 +220,27 @@ final class LogRecoveryTest {
         .contains("no offset 1 before its last batch");
   }
 
+  @Test
+  void gapThatACompactionExplains_doesNotShortenAClosedLog() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", "compact");
+    fixture.append("a");
+    long size = fixture.log.sizeInBytes();
+    fixture.log.followCompactedEnd(300);
+    fixture.append("b");
+    fixture.disk.corrupt(FIRST_SEGMENT, size + 6); // offset 1 becomes 257
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+
+    fixture.manager.keep(LogFixture.ID);
+    fixture.run();
+
+    assertThat(fixture.manager.keptEnds().values())
+        .extracting(EpochEnd::endOffset)
+        .containsExactly(258L);
+  }
+
   @ParameterizedTest
-  @CsvSource({"delete, 3, true", "compact, 2, true", "compact, 3, false"})
+  @CsvSource({"delete, 2, true", "delete, 3, false", "compact, 2, true", "compact, 3, false"})
   void gapBeforeTheLastBatch_isDamageUnlessACompactionHasReachedIt(
       String policy, long compactedEnd, boolean isDamage) throws IOException {
     LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);

@@ -240,7 +240,10 @@ public final class LogRecovery {
     isOnlyInspected = true;
     RecoveredLog log = recover(producers);
     closeSegments();
-    long end = credibleEnd(log.logEnd(), log.gapBeforeEnd(), log.cleanedTo());
+    long gap = log.gapBeforeEnd();
+    long compactedEnd =
+        gap < 0 ? 0 : RemovedTombstones.load(storage, directory, log).compactedEnd();
+    long end = credibleEnd(log.logEnd(), gap, compactedEnd);
     boolean isIntact =
         log.damage() == null
             && end == log.logEnd()

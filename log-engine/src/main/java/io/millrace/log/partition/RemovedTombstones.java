@@ -95,6 +95,11 @@ final class RemovedTombstones {
     return cleanedTo.get();
   }
 
+  /** Compaction may have removed any record before this offset. */
+  long compactedEnd() {
+    return Math.max(cleanedTo.get(), end.get());
+  }
+
   void raise(long removedEnd, long cleanedEnd) {
     end.accumulateAndGet(removedEnd, Math::max);
     cleanedTo.accumulateAndGet(cleanedEnd, Math::max);

@@ -478,7 +478,7 @@ public final class SegmentedLog implements PartitionLog {
   @Internal
   @Override
   public long compactedEnd() {
-    return Math.max(state.removedTombstones.cleanedTo(), state.removedTombstones.end());
+    return state.removedTombstones.compactedEnd();
   }
 
   /**
@@ -842,9 +842,10 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /**
-   * Takes the topic's settings before the log gets its first role. Recovery did not know them: only
-   * a compacted log may have a gap before its last batch. Otherwise the base offset of the batch is
-   * damaged, which its checksum does not cover.
+   * Takes the topic's settings before the log gets its first role. Recovery did not know them, and
+   * could not judge a gap before the last batch. A compaction explains it, even if the topic is no
+   * longer compacted. Otherwise the base offset of the batch is damaged, which its checksum does
+   * not cover.
    */
   public void configure(LogConfig config) {
     state.config = config;
@@ -854,10 +855,13 @@ public final class SegmentedLog implements PartitionLog {
     }
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
-    if (!config.compaction().enabled()) {
-      rejectGap(gap);
-    } else if (gap >= compactedEnd()) {
+    if (gap < compactedEnd()) {
+      return;
+    }
+    if (config.compaction().enabled()) {
       state.unexplainedGap = gap;
+    } else {
+      rejectGap(gap);
     }
   }
 
