@@ -474,6 +474,11 @@ final class ClusterLife implements RecordModel.Brokers {
   }
 
   @Override
+  public boolean hasUntoldHarm(int broker) {
+    return machine(broker).hasUntoldHarm();
+  }
+
+  @Override
   public boolean isServing(int broker) {
     return machine(broker).isServing();
   }

@@ -238,6 +238,10 @@ final class Machine implements SimulatedNode.Startup {
     harm = tell;
   }
 
+  boolean hasUntoldHarm() {
+    return harm != null;
+  }
+
   private void registered(MetadataImage image) {
     if (harm != null) {
       harm.accept(image);

@@ -94,6 +94,9 @@ final class RecordModel {
 
     boolean hasOpenLog(int broker, Place place);
 
+    /** Whether a fault has changed the broker's files, and the model is yet to learn how. */
+    boolean hasUntoldHarm(int broker);
+
     /** The readable records in a broker's open log, committed or not, by offset. */
     Map<Long, Item> itemsOf(int broker, Place place);
 
@@ -390,7 +393,9 @@ final class RecordModel {
             state.lost()
                 && (partition.wasLostInService
                     || (last != null && !last.lost() && !partition.isRecovering));
-        if (!partition.wasLostInService) { // the ISR of a lost partition promises nothing
+        // The ISR of a lost partition promises nothing, and the cluster can see harm first.
+        if (!partition.wasLostInService
+            && !(state.lost() && partition.electable.stream().anyMatch(brokers::hasUntoldHarm))) {
           partition.electable = new TreeSet<>(state.isr());
           partition.electable.addAll(state.eligible());
         }
