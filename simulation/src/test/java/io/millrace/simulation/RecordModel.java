@@ -138,7 +138,7 @@ final class RecordModel {
     /** Whether the partition became lost while its topic was in service, and has been so since. */
     boolean wasLostInService;
 
-    /** Whether the quorum was lost since all replicas were last read. */
+    /** Whether the quorum was lost since all replicas were last read, or undeleted as complete. */
     boolean isRecovering;
 
     /** The brokers that have ever had a replica. */
@@ -184,6 +184,11 @@ final class RecordModel {
     long confirmedStart;
 
     boolean wasChecked;
+
+    void endRecovery() {
+      isRecovering = false;
+      confirmedStart = 0; // an older copy may have won
+    }
 
     boolean hasLostEveryCopy() {
       return harmed.containsAll(electable);
@@ -413,8 +418,12 @@ final class RecordModel {
           partition.distrusted.addAll(state.isr()); // a replica that was down may prove their loss
         }
         partition.holders.addAll(state.replicas());
-        partition.wasUndeletedAsLost |=
-            state.lost() && isInService(image, topic.id()) && !isInService(previous, topic.id());
+        if (isInService(image, topic.id()) && !isInService(previous, topic.id())) {
+          partition.wasUndeletedAsLost |= state.lost();
+          if (partition.isRecovering && !state.lost() && !twoHistories) {
+            partition.endRecovery(); // nobody could read it while it was deleted
+          }
+        }
         partition.wasDeleted |= !isInService(image, topic.id());
       }
     }
