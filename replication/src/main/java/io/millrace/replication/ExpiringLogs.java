@@ -99,11 +99,14 @@ final class ExpiringLogs {
     return deleted == null ? null : deleted.topic().partition(log.id().partition());
   }
 
-  /** Once the partition deletes records at the offsets of a copy, the copy goes too. */
+  /**
+   * A copy also goes once the partition has deleted all its offsets. Its later records must outlast
+   * a smaller deletion, because an unnoticed restore may have made them the last copy.
+   */
   private boolean isDue(SetAsideLog log, Expiry expiry) {
     ReplicatedPartition replica = states.partition(expiry.topicId(), log.id().partition());
     return context.clock().earliestMillis() >= expiresAtMs(log)
-        || (replica != null && replica.tier().startOffset() > log.startOffset());
+        || (replica != null && replica.tier().startOffset() >= log.endOffset());
   }
 
   private List<SetAsideLog> overLimit(String path, List<SetAsideLog> kept) {
