@@ -324,8 +324,15 @@ final class RecordModel {
     return allowed.contains(Excuse.TOPIC_GIVEN_UP);
   }
 
+  /**
+   * The other partitions of a superseded log start empty. Nothing shows that they have had records,
+   * if both its disk and the metadata have gone back to before an earlier undelete.
+   */
   void askedToUndeleteSuperseded(Uuid topicId) {
     unreadSuperseded.add(topicId);
+    placesOf(topicId::equals).stream()
+        .filter(place -> partition(place).isRecovering)
+        .forEach(place -> reuseLostOffsets(Excuse.RECOVERY_WITHOUT_COPY, place));
   }
 
   boolean mayBePurged(Uuid topicId) {
