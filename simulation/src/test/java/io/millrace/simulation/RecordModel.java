@@ -138,7 +138,7 @@ final class RecordModel {
     /** Whether the partition became lost while its topic was in service, and has been so since. */
     boolean wasLostInService;
 
-    /** Whether the quorum was lost since all replicas were last read, or undeleted as complete. */
+    /** Whether the quorum was lost since all replicas were last read. */
     boolean isRecovering;
 
     /** The brokers that have ever had a replica. */
@@ -184,11 +184,6 @@ final class RecordModel {
     long confirmedStart;
 
     boolean wasChecked;
-
-    void endRecovery() {
-      isRecovering = false;
-      confirmedStart = 0; // an older copy may have won
-    }
 
     boolean hasLostEveryCopy() {
       return harmed.containsAll(electable);
@@ -425,12 +420,8 @@ final class RecordModel {
           partition.distrusted.addAll(state.isr()); // a replica that was down may prove their loss
         }
         partition.holders.addAll(state.replicas());
-        if (isInService(image, topic.id()) && !isInService(previous, topic.id())) {
-          partition.wasUndeletedAsLost |= state.lost();
-          if (partition.isRecovering && !state.lost() && !twoHistories) {
-            partition.endRecovery(); // nobody could read it while it was deleted
-          }
-        }
+        partition.wasUndeletedAsLost |=
+            state.lost() && isInService(image, topic.id()) && !isInService(previous, topic.id());
         partition.wasDeleted |= !isInService(image, topic.id());
       }
     }
