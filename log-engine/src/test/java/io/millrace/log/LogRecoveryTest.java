@@ -173,6 +173,43 @@ final class LogRecoveryTest {
     assertThat(fixture.log.logEndOffset()).isEqualTo(2);
   }
 
+  private static void copyBatchAt(LogFixture fixture, long offset) {
+    fixture.log.appendAsFollower(Batches.ofLeader(offset, LogFixture.EPOCH, 0, "v" + offset));
+  }
+
+  @Test
+  void copiedGap_isNoDamage_afterTheTopicHasStoppedBeingCompacted() {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", "delete");
+    copyBatchAt(fixture, 0);
+    copyBatchAt(fixture, 5);
+    fixture.run();
+
+    fixture.crashAndReopen();
+
+    assertThat(fixture.log.logEndOffset()).isEqualTo(6);
+    assertThat(fixture.log.damage()).isNull();
+  }
+
+  @Test
+  void gapAfterTheFlushedEnd_isNoDamage_inASupersededLogThatHadLostItsNote() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", "compact");
+    copyBatchAt(fixture, 0);
+    copyBatchAt(fixture, 5);
+    fixture.run();
+    fixture.disk.kill();
+    // As if the topic was deleted when only the first batch was flushed.
+    fixture.disk.rename("orders-3", "deleted." + LogFixture.ID.topicId() + ".3.1.0.0.0-delete");
+    fixture.reopenDirectory();
+    fixture.manager.setAside(LogFixture.ID);
+
+    SetAsideLog aside = fixture.manager.setAsideLogs().get(0);
+    PartitionLog log = fixture.manager.getOrCreate(aside.id(), LogConfig.DEFAULT);
+
+    assertThat(aside.hasName()).isFalse();
+    assertThat(log.logEndOffset()).isEqualTo(6);
+    assertThat(log.damage()).isNull();
+  }
+
   /** The second batch has moved from offset 1 to 257, and no checkpoint covers it. */
   private static LogFixture withMovedLastBatch(String policy) throws IOException {
     LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);

@@ -746,8 +746,9 @@ final class LogCatalog {
       LogRecovery.RecoveredLog recovered = recover(known, logConfig, setAsideLogs.salvageOf(aside));
       // A gap before the last batch can come from compaction or from a damaged offset. Only a
       // deleted topic keeps the configs that say whether it was compacted. For any other log, the
-      // gap counts as damage only if the log ends beyond the end in its note.
-      long notedEnd = aside.note().endOffset();
+      // gap counts as damage only if the log ends beyond the end in its note. A note without a name
+      // was made up, and does not know the end.
+      long notedEnd = aside.hasName() ? aside.note().endOffset() : 0;
       boolean isEndConfirmed =
           aside.reason() != Reason.DELETED && (notedEnd == 0 || notedEnd >= recovered.logEnd());
       SegmentedLog log =

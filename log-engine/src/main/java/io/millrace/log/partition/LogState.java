@@ -236,6 +236,14 @@ public final class LogState {
         : gapBeforeEnd;
   }
 
+  /** Notes how far the source of this log's records was compacted. The next flush stores that. */
+  void followCompaction(long removedEnd, long cleanedEnd) {
+    removedTombstones.raise(removedEnd, cleanedEnd);
+    if (!removedTombstones.isStored()) {
+      unit.removedTombstones(removedTombstones);
+    }
+  }
+
   /** The damage with the lowest offset, which includes lost oldest segments. Any thread. */
   @Nullable LogDamage firstDamage() {
     long start = offsets.logStartAcquire();

@@ -504,10 +504,7 @@ public final class SegmentedLog implements PartitionLog {
 
   private void followCompaction(long removedEnd, long cleanedEnd) {
     assert appendLoop.owns("followCompaction");
-    state.removedTombstones.raise(removedEnd, cleanedEnd);
-    if (!state.removedTombstones.isStored()) {
-      state.unit.removedTombstones(state.removedTombstones);
-    }
+    state.followCompaction(removedEnd, cleanedEnd);
   }
 
   private void limitRemovedTombstones() {
