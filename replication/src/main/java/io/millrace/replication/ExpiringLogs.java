@@ -78,11 +78,12 @@ final class ExpiringLogs {
         if (cancelled < MAX_CANCELLATIONS_PER_REVIEW && cancelExpiry(log)) {
           cancelled++;
         }
-      } else if (known == null && !image.topics().isPurged(expiry.topicId())) {
-        LOG.debug("a log stays while the metadata lack its partition path={}", log.path());
-      } else if (state != null && !state.hasLeader()) {
+      } else if (image.topics().isPurged(expiry.topicId())) {
+        expired.add(log);
+      } else if (state == null || !state.hasLeader()) {
+        // Only the next election, also that of an undelete, can show that records are lost.
         LOG.debug("a log stays while its partition has no leader path={}", log.path());
-      } else if (isDue(log, expiry) || image.topics().isPurged(expiry.topicId())) {
+      } else if (isDue(log, expiry)) {
         expired.add(log);
       } else {
         String directory = log.path().substring(0, log.path().lastIndexOf('/'));

@@ -21,6 +21,7 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.Loss;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
@@ -201,6 +202,20 @@ class KeptRecordsTest {
     startAndPass(Duration.ofMinutes(5));
 
     publish(imageOf(TopicsImage.EMPTY, ConfigsImage.EMPTY));
+    pass(Duration.ofDays(3));
+    assertThat(kept()).isEqualTo("3-4 expires");
+
+    publishPurge();
+    assertThat(kept()).isEmpty();
+  }
+
+  @Test
+  void expiringRecords_stayWhileTheirTopicCanBeUndeleted() {
+    startAndPass(Duration.ofMinutes(5));
+    var topic = new TopicImage(ID.topicId(), ID.topic(), List.of(MOVED));
+    var deleted = new DeletedTopicImage(topic, Map.of(), Map.of(), 0, Long.MAX_VALUE);
+
+    publish(imageOf(TopicsImage.EMPTY.withDeleted(deleted), ConfigsImage.EMPTY));
     pass(Duration.ofDays(3));
     assertThat(kept()).isEqualTo("3-4 expires");
 
