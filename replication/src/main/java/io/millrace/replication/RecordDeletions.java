@@ -80,21 +80,17 @@ final class RecordDeletions {
     }
     pending.add(new Pending(start, done));
     empty = false;
-    if (tier.isTiered() && start > tier.startOffset()) {
-      tier.deleteBefore(start, leaderEpoch)
-          .whenComplete(
-              (committed, failure) -> {
-                if (failure != null) {
-                  done.complete(DeleteRecordsResult.failed(ErrorCode.REQUEST_TIMED_OUT));
-                  onProgress();
-                } else if (!done.isDone()) {
-                  deleteLocally(start, done);
-                }
-              })
-          .exceptionally(TaskFailures::reportIfBug);
-    } else {
-      deleteLocally(start, done);
-    }
+    tier.prepareDeletion(start, leaderEpoch)
+        .whenComplete(
+            (committed, failure) -> {
+              if (failure != null) {
+                done.complete(DeleteRecordsResult.failed(ErrorCode.REQUEST_TIMED_OUT));
+                onProgress();
+              } else if (!done.isDone()) {
+                deleteLocally(start, done);
+              }
+            })
+        .exceptionally(TaskFailures::reportIfBug);
     if (!done.isDone()) {
       EventLoop.Timer timer =
           log.appendLoop()

@@ -95,13 +95,16 @@ final class Incident {
   }
 
   void allowUncleanElections() {
-    var change =
-        new AlterConfigs.Change(MetadataImage.UNCLEAN_ELECTION, AlterConfigs.Operation.SET, "true");
-    var resource =
-        new AlterConfigs.ResourceChange(ConfigResource.topic(TOPIC), List.of(change), false);
+    configure(MetadataImage.UNCLEAN_ELECTION, "true");
+  }
+
+  void configure(String key, String value) {
+    ConfigResource topic = ConfigResource.topic(TOPIC);
+    var change = new AlterConfigs.Change(key, AlterConfigs.Operation.SET, value);
+    var resource = new AlterConfigs.ResourceChange(topic, List.of(change), false);
     ask(
         new AlterConfigs(List.of(resource), false),
-        () -> life.image().allowsUncleanElection(TOPIC));
+        () -> value.equals(life.image().configs().get(topic, key)));
   }
 
   TopicImage topic() {

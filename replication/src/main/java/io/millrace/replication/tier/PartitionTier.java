@@ -66,6 +66,9 @@ public final class PartitionTier {
 
   private boolean isCheckingMark;
 
+  /** Whether {@link #prepareDeletion} has found no later commit in the store. */
+  private boolean hasNoUnlistedUploads;
+
   /** Whether {@link #requireSameHistory} has compared the log with the uploads. */
   private volatile boolean isCompared;
 
@@ -304,6 +307,33 @@ public final class PartitionTier {
     } else {
       running.look();
     }
+  }
+
+  /**
+   * Makes sure that no upload brings back the records before an offset, not even one that recovered
+   * metadata lack. Only a tiered partition can commit its start, so any other fails if the store
+   * may have its records. Completes at once or on the append loop.
+   */
+  @Internal
+  public CompletableFuture<Void> prepareDeletion(long offset, int leaderEpoch) {
+    if (isTiered() && offset > Math.max(remote.startOffset(), deletedBefore)) {
+      return deleteBefore(offset, leaderEpoch);
+    }
+    if (isTiered() || !context.isRecovered() || hasNoUnlistedUploads) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return objects
+        .requireNoCommitAfter(remote.sequence())
+        .whenCompleteAsync(
+            (done, failure) -> {
+              if (failure == null) {
+                hasNoUnlistedUploads = true;
+              } else {
+                errors.readFailed(failure);
+              }
+            },
+            loop)
+        .thenCompose(done -> prepareDeletion(offset, leaderEpoch));
   }
 
   /**
