@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import java.io.IOException;
 import java.util.List;
@@ -47,6 +48,23 @@ class DuplicateLogsTest {
     start(fixture.disk, second);
 
     assertOnlyTheNewerLogHasTheId();
+  }
+
+  @Test
+  void outdatedCopyThatEndsAfterACompactedGap_canBeUndeleted() {
+    start(fixture.disk);
+    PartitionLog copy =
+        fixture.manager.getOrCreate(ID, new LogFixture("cleanup.policy", "compact").config);
+    copy.appendAsFollower(Batches.ofLeader(0, LogFixture.EPOCH, 0, "a"));
+    copy.appendAsFollower(Batches.ofLeader(2, LogFixture.EPOCH, 0, "c"));
+    fixture.run();
+    write(second, false, "a", "b", "c", "d");
+    start(fixture.disk, second);
+
+    SetAsideLog aside = fixture.manager.setAsideLogs().get(0);
+
+    assertThat(aside.endOffset()).isEqualTo(3);
+    assertThat(fixture.manager.getOrCreate(aside.id(), fixture.config).damage()).isNull();
   }
 
   @ParameterizedTest

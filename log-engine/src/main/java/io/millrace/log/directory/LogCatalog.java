@@ -643,7 +643,13 @@ final class LogCatalog {
     logs.remove(log.directory(), log);
     log.closeFiles();
     eraser.markAsGone(log.id());
-    setAsideLogs.add(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED, null);
+    setAsideLogs.add(
+        log.directory(),
+        log.lastCheckpointEntry(),
+        log.logEndOffset(),
+        Reason.SUPERSEDED,
+        null,
+        CompletableFuture.completedFuture(null));
     checkpointer.write(checkpointer.gather(logs(), copies()));
     eraser.unmark(log.id());
   }
@@ -746,11 +752,12 @@ final class LogCatalog {
       LogRecovery.RecoveredLog recovered = recover(known, logConfig, setAsideLogs.salvageOf(aside));
       // A gap before the last batch can come from compaction or from a damaged offset. Only a
       // deleted topic keeps the configs that say whether it was compacted. For any other log, the
-      // gap counts as damage only if the log ends beyond the end in its note. A note without a name
-      // was made up, and does not know the end.
-      long notedEnd = aside.hasName() ? aside.note().endOffset() : 0;
-      boolean isEndConfirmed =
-          aside.reason() != Reason.DELETED && (notedEnd == 0 || notedEnd >= recovered.logEnd());
+      // gap counts as damage only if the log ends beyond the end in its note. A note that does not
+      // know the end has the recovery point instead, which the recovery has checked already.
+      long notedEnd = aside.note().endOffset();
+      boolean endsTooLate =
+          notedEnd > aside.note().known().recoveryPoint() && notedEnd < recovered.logEnd();
+      boolean isEndConfirmed = aside.reason() != Reason.DELETED && !endsTooLate;
       SegmentedLog log =
           serve(id, logConfig, isEndConfirmed ? recovered.withConfirmedEnd() : recovered);
       LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());

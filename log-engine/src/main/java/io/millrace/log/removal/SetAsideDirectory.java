@@ -154,7 +154,7 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
     return new TopicPartitionId(note.listedAs(), real.topic(), real.partition());
   }
 
-  public boolean hasName() {
+  boolean hasName() {
     TopicPartitionId real = note.known().id();
     return !real.equals(unnamed(real.topicId(), real.partition()));
   }
