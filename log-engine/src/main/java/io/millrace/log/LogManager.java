@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -215,6 +216,13 @@ public interface LogManager {
   default Map<TopicPartitionId, EpochEnd> setAsideEnds(Predicate<Uuid> topics) {
     return Map.of();
   }
+
+  /**
+   * Shows the batches of one of the {@link #setAsideLogs}, unless it cannot be read. They are valid
+   * only during the call. Blocks on the disk; any thread.
+   */
+  @Internal
+  default void inspectSetAside(TopicPartitionId id, Consumer<BatchHeaders> reader) {}
 
   /**
    * Sets a log that has not been used since the start aside under a new topic id, so that its

@@ -2,14 +2,19 @@ package io.millrace.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.SetAsideLog;
 import io.millrace.metadata.kv.KvView;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metadata go back in time, so that one leader epoch stands for different records. */
 class TwoHistoriesSimulationTest {
-  @Test
-  void diskOfTheLosingHistory_returnsAfterTheRecovery() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void diskOfTheLosingHistory_returnsAfterTheRecovery(boolean isDeleted) {
     Incident.play(
         1,
         incident -> {
@@ -22,6 +27,9 @@ class TwoHistoriesSimulationTest {
           restartBoth(incident);
           incident.write(2);
           int epoch = incident.state().leaderEpoch();
+          if (isDeleted) {
+            incident.delete();
+          }
           incident.pass(4);
           Machine.Copy losing = incident.snapshot(2);
 
@@ -35,18 +43,73 @@ class TwoHistoriesSimulationTest {
           restartBoth(incident);
           incident.write(4);
           assertThat(incident.state().leaderEpoch()).isEqualTo(epoch);
+          if (isDeleted) {
+            incident.delete();
+            incident.pass(1);
+          }
           life.machine(3).release();
-          incident.await("the divergence", () -> life.machine(3).run().hasDiverged());
-          life.loseLeader();
-          life.machines.forEach(machine -> machine.hold(false));
-          life.disasters.recoverAndCheckNames(life.store(), false, Set.of(), Set.of());
+          recoverAfterDivergence(incident);
           life.model.historiesAreMerged();
           life.repair();
 
           incident.crash(2);
           incident.restore(2, losing);
           incident.start(2);
+
+          assertThat(brokersWithSupersededLogs(life)).containsExactly(2);
         });
+  }
+
+  @Test
+  void equalLogsOfADeletedTopic_stayThroughTheRecoveryAndARestore() {
+    Incident.play(
+        1,
+        incident -> {
+          ClusterLife life = incident.life;
+          incident.create(1, 1, 2);
+          incident.write(2);
+          restartBoth(incident);
+          incident.write(2);
+          incident.delete();
+          incident.pass(4);
+          KvView metadata = life.store();
+          Machine.Copy beforeRecovery = incident.snapshot(1);
+          incident.crash(3);
+          incident.start(3);
+          incident.pass(4);
+
+          life.loseLeader();
+          life.model.quorumLost(Set.of(), Set.of(), Set.of());
+          life.disasters.rewindQuorum(metadata);
+          recoverAfterDivergence(incident);
+          life.repair();
+          assertThat(brokersWithSupersededLogs(life)).isEmpty();
+
+          incident.crash(1);
+          incident.restore(1, beforeRecovery);
+          incident.start(1);
+
+          assertThat(brokersWithSupersededLogs(life)).isEmpty();
+        });
+  }
+
+  private static void recoverAfterDivergence(Incident incident) {
+    ClusterLife life = incident.life;
+    incident.await("the divergence", () -> life.machine(3).run().hasDiverged());
+    life.loseLeader();
+    life.machines.forEach(machine -> machine.hold(false));
+    life.disasters.recoverAndCheckNames(life.store(), false, Set.of(), Set.of());
+  }
+
+  private static List<Integer> brokersWithSupersededLogs(ClusterLife life) {
+    return life.machines.stream()
+        .map(machine -> machine.node)
+        .filter(
+            node ->
+                node.setAsideLogs().stream()
+                    .anyMatch(log -> log.reason() == SetAsideLog.Reason.SUPERSEDED))
+        .map(node -> node.id)
+        .toList();
   }
 
   /** Leads to the same leader epoch in both histories. */

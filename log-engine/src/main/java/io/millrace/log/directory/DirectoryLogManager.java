@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.BatchHeaders;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
@@ -56,6 +57,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -828,6 +830,19 @@ public final class DirectoryLogManager implements LogManager {
   @Deprecated
   public Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
     return setAsideEnds(topics);
+  }
+
+  @Internal
+  @Override
+  public synchronized void inspectSetAside(TopicPartitionId id, Consumer<BatchHeaders> reader) {
+    for (Served served : directories) {
+      LogCatalog catalog = served.runtime().catalog();
+      SetAsideDirectory log = catalog.setAsideLogs().get(id);
+      if (log != null) {
+        catalog.inspect(log, reader);
+        return;
+      }
+    }
   }
 
   private synchronized Map<TopicPartitionId, EpochEnd> endsOf(Predicate<SetAsideDirectory> wanted) {

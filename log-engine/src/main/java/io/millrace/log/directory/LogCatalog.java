@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.log.BatchHeaders;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +113,10 @@ final class LogCatalog {
 
   @Nullable LogExtent extentOf(SetAsideDirectory log) {
     return setAsideLogs.extentOf(log, producerBudget);
+  }
+
+  void inspect(SetAsideDirectory log, Consumer<BatchHeaders> reader) {
+    setAsideLogs.inspect(log, producerBudget, reader);
   }
 
   SetAsideLogs setAsideLogs() {

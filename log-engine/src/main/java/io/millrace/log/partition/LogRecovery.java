@@ -2,6 +2,7 @@ package io.millrace.log.partition;
 
 import io.millrace.api.Internal;
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.log.BatchHeaders;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TopicPartitionId;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -263,6 +265,18 @@ public final class LogRecovery {
    */
   static long credibleEnd(long logEnd, long gap, long compactedEnd) {
     return gap >= compactedEnd && gap >= 0 ? gap + 1 : logEnd;
+  }
+
+  /** Recovers the log, shows its batches, and closes it again. */
+  @Internal
+  public void inspect(HeapBudget producers, Consumer<BatchHeaders> reader) throws IOException {
+    isOnlyInspected = true;
+    RecoveredLog log = recover(producers);
+    try {
+      reader.accept(new RecoveredHeaders(log));
+    } finally {
+      closeSegments();
+    }
   }
 
   private void closeSegments() {

@@ -4,6 +4,7 @@ import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.TaskFailures;
+import io.millrace.log.BatchHeaders;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -475,23 +477,39 @@ public final class SetAsideLogs {
   }
 
   private @Nullable LogExtent read(SetAsideDirectory log, HeapBudget producers) {
-    TopicPartitionId id = log.id();
     try {
-      return new LogRecovery(
-              storage,
-              log.directory(),
-              id,
-              LogConfig.DEFAULT,
-              false,
-              entryOf(log, id),
-              0,
-              clock.wallMillis())
-          .with(salvageOf(log))
-          .findExtent(producers);
+      return recoveryOf(log).findExtent(producers);
     } catch (IOException e) {
-      LOG.warn("cannot read a set-aside log path={}/{}", storage.describe(), log.directory(), e);
+      warnUnreadable(log, e);
       return null;
     }
+  }
+
+  /** Shows the batches of a log, unless it cannot be read. */
+  public void inspect(SetAsideDirectory log, HeapBudget producers, Consumer<BatchHeaders> reader) {
+    try {
+      recoveryOf(log).inspect(producers, reader);
+    } catch (IOException e) {
+      warnUnreadable(log, e);
+    }
+  }
+
+  private LogRecovery recoveryOf(SetAsideDirectory log) throws IOException {
+    TopicPartitionId id = log.id();
+    return new LogRecovery(
+            storage,
+            log.directory(),
+            id,
+            LogConfig.DEFAULT,
+            false,
+            entryOf(log, id),
+            0,
+            clock.wallMillis())
+        .with(salvageOf(log));
+  }
+
+  private void warnUnreadable(SetAsideDirectory log, IOException e) {
+    LOG.warn("cannot read a set-aside log path={}/{}", storage.describe(), log.directory(), e);
   }
 
   /** Removes the files of these topics in the background. A crash can bring a log back. */

@@ -142,7 +142,8 @@ public final class BatchScanner {
   }
 
   /** The checksum that the header names. */
-  int storedCrc() {
+  @Internal
+  public int storedCrc() {
     return window.getInt(at + 17);
   }
 

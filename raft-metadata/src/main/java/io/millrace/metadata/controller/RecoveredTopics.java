@@ -249,7 +249,7 @@ final class RecoveredTopics {
                     deleted.deletedMs(),
                     graceMs,
                     deleted.dateUnconfirmed()))));
-    changes.add(RecoveryNotes.choose(old.id(), choices.stream().map(Choice::end).toList()));
+    noteChoices(old.id(), choices);
     deletedPartitions += choices.size();
   }
 
@@ -301,6 +301,10 @@ final class RecoveredTopics {
   private void write(Uuid topicId, List<Choice> choices) {
     choices.forEach(
         choice -> changes.add(MetadataChange.put(new PartitionRecord(topicId, choice.state()))));
+    noteChoices(topicId, choices);
+  }
+
+  private void noteChoices(Uuid topicId, List<Choice> choices) {
     changes.add(RecoveryNotes.choose(topicId, choices.stream().map(Choice::end).toList()));
     if (rule.diverged()) {
       choices.stream().limit(MAX_SAMPLES).forEach(choice -> noteSample(topicId, choice.state()));

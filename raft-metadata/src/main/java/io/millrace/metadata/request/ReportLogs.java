@@ -73,7 +73,7 @@ public record ReportLogs(
 
   /**
    * @param diverged whether the broker has found that the metadata went back in time
-   * @param samples of the open logs that can be read, by topic id and partition
+   * @param samples of the logs that can be read, by topic id and partition
    */
   @Internal
   public record FirstStart(boolean diverged, Map<Uuid, Map<Integer, LogSample>> samples) {}
@@ -236,8 +236,8 @@ public record ReportLogs(
   }
 
   /**
-   * If the chosen log had no sample, as for a deleted topic, all replicas that cannot be elected
-   * set their logs aside. They get new ones only from a leader.
+   * If the chosen log had no sample, all replicas that cannot be elected set their logs aside. They
+   * get new ones only from a leader.
    */
   private boolean hasOnlyLog(Uuid topicId, PartitionImage state, RecoveryNotes notes) {
     return state.replicas().equals(List.of(brokerId))

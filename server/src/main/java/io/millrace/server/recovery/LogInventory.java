@@ -55,18 +55,16 @@ public final class LogInventory {
             log.reason() == SetAsideLog.Reason.DELETED ? Use.DELETED : Use.SET_ASIDE,
             aside.containsKey(log.id()) ? log.extent() : null,
             0);
+        if (isFirstStart && log.extent() != null) {
+          addSample(log.id(), LogSampler.sample(log, logs));
+        }
       }
     }
     for (PartitionLog log : logs.logs()) {
       LogExtent extent = log.isOffline() ? null : extentOf(log);
       boolean isRead = extent != null && isFirstStart;
       add(log.id(), log.id().topic(), Use.OPEN, extent, isRead ? newestMs(log) : 0);
-      LogSample sample = isRead ? LogSampler.sample(log) : null;
-      if (sample != null) {
-        samples
-            .computeIfAbsent(log.id().topicId(), topic -> new HashMap<>())
-            .put(log.id().partition(), sample);
-      }
+      addSample(log.id(), isRead ? LogSampler.sample(log) : null);
     }
     logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, 0));
     restoredDirectories.stream()
@@ -75,11 +73,19 @@ public final class LogInventory {
         .forEach(directory -> addRestored(directory, logs));
   }
 
+  private void addSample(TopicPartitionId id, @Nullable LogSample sample) {
+    if (sample != null) {
+      samples
+          .computeIfAbsent(id.topicId(), topic -> new HashMap<>())
+          .putIfAbsent(id.partition(), sample);
+    }
+  }
+
   private void addRestored(DirectoryStatus directory, LogManager logs) {
     for (SetAsideLog log : logs.setAsideLogs()) {
       if (log.reason() != SetAsideLog.Reason.SUPERSEDED
           && log.path().startsWith(directory.path() + "/")) {
-        addRestored(log.id(), null);
+        addRestored(log.id(), LogSampler.sample(log, logs));
       }
     }
     for (PartitionLog log : directory.logs()) {

@@ -1,7 +1,10 @@
 package io.millrace.server.recovery;
 
+import io.millrace.log.BatchHeaders;
 import io.millrace.log.EpochEnd;
+import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.SetAsideLog;
 import io.millrace.metadata.record.LogSample;
 import io.millrace.metadata.record.LogSample.Batch;
 import io.millrace.protocol.record.MemoryRecords;
@@ -12,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link LogSample} of a log that nothing writes to. Blocks on the disk. */
@@ -22,6 +26,18 @@ final class LogSampler {
 
   /** Null if the last batch cannot be read. */
   static @Nullable LogSample sample(PartitionLog log) {
+    return sampleOf(new OpenLog(log));
+  }
+
+  /** The same for a closed log. */
+  static @Nullable LogSample sample(SetAsideLog log, LogManager logs) {
+    List<LogSample> samples = new ArrayList<>();
+    logs.inspectSetAside(
+        log.id(), headers -> Optional.ofNullable(sampleOf(headers)).ifPresent(samples::add));
+    return samples.isEmpty() ? null : samples.get(0);
+  }
+
+  private static @Nullable LogSample sampleOf(BatchHeaders log) {
     long start = log.logStartOffset();
     long end = log.logEndOffset();
     if (start == end) {
@@ -46,26 +62,51 @@ final class LogSampler {
     return new LogSample(end, batches);
   }
 
-  private static @Nullable Batch batchAt(PartitionLog log, long offset) {
-    Records read = log.read(offset, 1, log.logEndOffset(), true).asRecords();
-    try (ReadMemory.Lease memory = log.readMemory().lease()) {
-      MemoryRecords records = memory.load(read);
-      try {
-        Iterator<RecordBatch> batches = records.batches().iterator();
-        return batches.hasNext() ? describe(batches.next(), log) : null;
-      } finally {
-        records.release();
-      }
-    } catch (UncheckedIOException | ReadMemory.ShortageException e) {
-      return null; // the log then counts as different, so it is kept
-    } finally {
-      read.release();
+  private static @Nullable Batch batchAt(BatchHeaders log, long offset) {
+    BatchHeaders.Header batch = log.at(offset);
+    if (batch == null) {
+      return null;
     }
+    long epochEnd = log.endOffsetForEpoch(batch.leaderEpoch()).endOffset();
+    return new Batch(batch.baseOffset(), batch.leaderEpoch(), batch.checksum(), epochEnd);
   }
 
-  private static Batch describe(RecordBatch batch, PartitionLog log) {
-    int epoch = batch.partitionLeaderEpoch();
-    return new Batch(
-        batch.baseOffset(), epoch, batch.crc(), log.endOffsetForEpoch(epoch).endOffset());
+  private record OpenLog(PartitionLog log) implements BatchHeaders {
+    @Override
+    public long logStartOffset() {
+      return log.logStartOffset();
+    }
+
+    @Override
+    public long logEndOffset() {
+      return log.logEndOffset();
+    }
+
+    @Override
+    public EpochEnd endOffsetForEpoch(int epoch) {
+      return log.endOffsetForEpoch(epoch);
+    }
+
+    @Override
+    public @Nullable Header at(long offset) {
+      Records read = log.read(offset, 1, log.logEndOffset(), true).asRecords();
+      try (ReadMemory.Lease memory = log.readMemory().lease()) {
+        MemoryRecords records = memory.load(read);
+        try {
+          Iterator<RecordBatch> batches = records.batches().iterator();
+          return batches.hasNext() ? headerOf(batches.next()) : null;
+        } finally {
+          records.release();
+        }
+      } catch (UncheckedIOException | ReadMemory.ShortageException e) {
+        return null; // the log then counts as different, so it is kept
+      } finally {
+        read.release();
+      }
+    }
+
+    private static Header headerOf(RecordBatch batch) {
+      return new Header(batch.baseOffset(), batch.partitionLeaderEpoch(), batch.crc());
+    }
   }
 }
