@@ -35,7 +35,8 @@ record EpochConfirmations(int nodeId)
             .currentLeaderEpoch(question.currentLeaderEpoch())
             .leaderEpoch(question.epoch())
             .build();
-    return new OffsetForLeaderTopic(question.id().topic(), List.of(partition));
+    return new OffsetForLeaderTopic(
+        question.id().topic(), List.of(partition), question.id().topicId());
   }
 
   @Override

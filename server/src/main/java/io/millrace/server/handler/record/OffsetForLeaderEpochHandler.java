@@ -35,7 +35,7 @@ final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeade
     for (OffsetForLeaderTopic topic : request.topics()) {
       List<EpochEndOffset> answers = new ArrayList<>();
       for (OffsetForLeaderPartition partition : topic.partitions()) {
-        answers.add(lookUp(topic.topic(), partition, request.replicaId() >= 0));
+        answers.add(lookUp(topic, partition, request.replicaId() >= 0));
       }
       topics.add(new OffsetForLeaderTopicResult(topic.topic(), answers));
     }
@@ -43,12 +43,17 @@ final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeade
         Reply.of(OffsetForLeaderEpochResponse.builder().topics(topics).build()));
   }
 
-  private EpochEndOffset lookUp(String topic, OffsetForLeaderPartition wanted, boolean isBroker) {
-    PartitionLookup.Found found = partitions.find(topic, Uuid.ZERO, wanted.partition());
+  private EpochEndOffset lookUp(
+      OffsetForLeaderTopic topic, OffsetForLeaderPartition wanted, boolean isBroker) {
+    PartitionLookup.Found found = partitions.find(topic.topic(), Uuid.ZERO, wanted.partition());
     ReplicatedPartition partition = found.partition();
     EpochEndOffset.Builder answer = EpochEndOffset.builder().partition(wanted.partition());
     if (partition == null) {
       return answer.errorCode(found.error().code()).build();
+    }
+    // The name may belong to another topic by now, whose epochs say nothing about the sender's log.
+    if (!topic.topicId().equals(Uuid.ZERO) && !topic.topicId().equals(partition.id().topicId())) {
+      return answer.errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code()).build();
     }
     EpochLookup lookup =
         isBroker
