@@ -420,17 +420,6 @@ class PartitionRegistryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void gapAfterTheCompactedPartOfALog_isDamageUnlessTheTopicIsAMirror(boolean isMirror) {
-    SimulatedStorage disk = new SimulatedStorage("disk");
-    LogManager before = logs(disk);
-    PartitionLog written = before.getOrCreate(ID, LogConfig.DEFAULT);
-    for (long offset : List.of(0L, 7L)) {
-      // The journal would confirm the offsets of a small write.
-      written.appendAsFollower(Batches.ofLeader(offset, 1, 0, "v".repeat(900_000)));
-      ManualLoop.runAll(append, flush);
-    }
-    before.abandon();
-    LogManager logs = logs(disk);
-    PartitionLog log = Objects.requireNonNull(logs.log(ID));
     var mirrors =
         PersistentMap.<Uuid, Mirror>empty()
             .with(
@@ -447,6 +436,18 @@ class PartitionRegistryTest {
             CredentialsImage.EMPTY,
             AclsImage.EMPTY,
             new LinksImage(PersistentMap.empty(), mirrors));
+    SimulatedStorage disk = new SimulatedStorage("disk");
+    LogManager before = logs(disk);
+    LogConfig compacted = new TopicSettings(1, () -> image, Map.of()).logConfig(ID.topic());
+    PartitionLog written = before.getOrCreate(ID, compacted);
+    for (long offset : List.of(0L, 7L)) {
+      // The journal would confirm the offsets of a small write.
+      written.appendAsFollower(Batches.ofLeader(offset, 1, 0, "v".repeat(900_000)));
+      ManualLoop.runAll(append, flush);
+    }
+    before.abandon();
+    LogManager logs = logs(disk);
+    PartitionLog log = Objects.requireNonNull(logs.log(ID));
 
     registry(logs, image, new SilentLeaders());
     ManualLoop.runAll(loop, append, flush);
