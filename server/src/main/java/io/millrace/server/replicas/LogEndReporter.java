@@ -46,7 +46,7 @@ public final class LogEndReporter implements ImageListener {
   private final Function<ReportEnds, CompletableFuture<?>> controller;
   private final EventLoop loop;
 
-  private CompletableFuture<?> answers = CompletableFuture.completedFuture(null);
+  private final UnansweredReports unanswered = new UnansweredReports();
   private EventLoop.@Nullable Timer timer;
   private long pauseNanos;
   private volatile boolean closed;
@@ -102,7 +102,7 @@ public final class LogEndReporter implements ImageListener {
       return;
     }
     reportAfter(Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
-    if (brokerEpoch >= 0 && answers.isDone()) {
+    if (brokerEpoch >= 0 && unanswered.allowAnother(context.clock().monotonicNanos())) {
       send(brokerEpoch, leaderless.stream().map(this::describe).filter(Objects::nonNull).toList());
     }
   }
@@ -116,7 +116,9 @@ public final class LogEndReporter implements ImageListener {
           controller.apply(
               new ReportEnds(context.nodeId(), brokerEpoch, replicas.subList(from, to))));
     }
-    answers = CompletableFuture.allOf(sent.toArray(new CompletableFuture<?>[0]));
+    unanswered.add(
+        context.clock().monotonicNanos(),
+        CompletableFuture.allOf(sent.toArray(new CompletableFuture<?>[0])));
   }
 
   /** Null while the replica is offline, or may still append in an earlier role. */
