@@ -21,7 +21,11 @@ final class LastCopyRule {
 
   /** Call right after a broker has erased a file or an object with these keys. */
   void check(String path, Set<String> keys) {
-    Set<String> gone = copies.withoutCopy(keys.stream().filter(owed::mustBeKept).toList());
+    Set<String> gone =
+        copies.withoutCopy(
+            keys.stream()
+                .filter(key -> owed.mustBeKept(key) && !owed.isUncommittedIn(path, key))
+                .toList());
     if (!gone.isEmpty() && !owed.isPurgeable(path)) {
       cluster.fail(violated("noBrokerErasesTheLastCopy", path + " had the last copy of " + gone));
     }

@@ -23,6 +23,9 @@ final class OwedRecords {
   /** The topic in which each record was last acknowledged or read. */
   private final Map<String, Uuid> homes = new HashMap<>();
 
+  /** The topic to which each record was sent, until the record is acknowledged or read there. */
+  private final Map<String, Uuid> uncommitted = new HashMap<>();
+
   private final Set<String> askedToDelete = new HashSet<>();
   private final Set<String> askedToTrim = new HashSet<>();
   private final Set<String> aborted = new HashSet<>();
@@ -32,6 +35,19 @@ final class OwedRecords {
 
   private final Set<String> purgeableTopics = new HashSet<>();
 
+  void sentTo(Uuid topicId, String key) {
+    uncommitted.put(key, topicId);
+  }
+
+  /**
+   * Whether a file is what a topic has set aside of a record that it never committed. An undelete
+   * of another such copy makes the record part of a new topic, but this copy may still expire.
+   */
+  boolean isUncommittedIn(String path, String key) {
+    Uuid topicId = uncommitted.get(key);
+    return topicId != null && path.contains("/stray." + topicId + ".");
+  }
+
   /**
    * A record was acknowledged or read.
    *
@@ -39,6 +55,7 @@ final class OwedRecords {
    */
   void seenIn(Uuid topicId, String key, boolean mayBePurged) {
     homes.put(key, topicId);
+    uncommitted.remove(key, topicId);
     if (mayBePurged) {
       purgeable.add(key);
     } else {

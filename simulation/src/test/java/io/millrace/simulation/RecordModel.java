@@ -466,8 +466,11 @@ final class RecordModel {
       reuseLostOffsets(Excuse.UNCLEAN_ELECTION, place);
       // After an undelete, such an election takes one step, in which the partition is never lost.
       PartitionImage last = previous.topics().partition(place.topicId(), place.partition());
-      // The same holds for a last copy that gives up its damaged records.
-      boolean isIncomplete = partition.harmed.contains(leader) && partition.hasLostEveryCopy();
+      // The same holds for a last running copy that gives up its damaged records.
+      boolean isIncomplete =
+          partition.harmed.contains(leader)
+              && partition.electable.stream()
+                  .allMatch(id -> partition.harmed.contains(id) || !brokers.isServing(id));
       if (last != null
           && !last.lost()
           && leader >= 0

@@ -149,6 +149,7 @@ final class Writers {
   /** Writes a record with a new key. */
   void write(ReplicatedPartition leader, Runnable acknowledged) {
     String key = "k" + ++count;
+    model.owed.sentTo(leader.id().topicId(), key);
     append(
         leader,
         new RecordBatchBuilder(1 << 10),
