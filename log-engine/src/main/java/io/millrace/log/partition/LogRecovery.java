@@ -327,6 +327,8 @@ public final class LogRecovery {
     long logStart = Math.min(Math.max(checkpoint.logStart(), segments.get(0).baseOffset()), logEnd);
     if (!epochsKnown || hasOtherEpochs(logStart, logEnd)) {
       rebuildEpochs();
+    } else {
+      addEarlierEpochs(logStart, logEnd);
     }
     // An empty log keeps the epoch of its last record, unless it has skipped to its start.
     boolean endsWithRemovedRecord =
@@ -913,10 +915,38 @@ public final class LogRecovery {
   }
 
   private void rebuildEpochs() throws IOException {
+    scanEpochsBefore(Long.MAX_VALUE);
+  }
+
+  /**
+   * A crash can undo a new log start after the file of the epochs has followed it. The records that
+   * return need their epochs, or a follower that differs there would not be truncated.
+   */
+  private void addEarlierEpochs(long logStart, long logEnd) throws IOException {
+    LeaderEpochs known = epochs;
+    if (known.starts().isEmpty() || logStart == logEnd) {
+      return;
+    }
+    LeaderEpochs.Start first = known.starts().get(0);
+    if (first.offset() <= Math.max(logStart, firstStoredOffset(segments))) {
+      return;
+    }
+    scanEpochsBefore(first.offset());
+    epochs = epochs.truncatedTo(first.offset());
+    if (epochs.latest() > first.epoch()) { // no checksum covers the epoch of a batch
+      epochs = LeaderEpochs.EMPTY;
+    }
+    for (LeaderEpochs.Start start : known.starts()) {
+      epochs = epochs.with(start.epoch(), start.offset());
+    }
+  }
+
+  /** Reads the epochs from the batches of all segments that begin before an offset. */
+  private void scanEpochsBefore(long offset) throws IOException {
     epochs = LeaderEpochs.EMPTY;
     long firstStored = firstStoredOffset(segments);
     for (Segment segment : segments) {
-      if (segment.baseOffset() >= firstStored) {
+      if (segment.baseOffset() >= firstStored && segment.baseOffset() < offset) {
         walkedTo = segment.baseOffset();
         segment.visitFrom(segment.baseOffset(), this::noteEpoch, this::note);
       }
