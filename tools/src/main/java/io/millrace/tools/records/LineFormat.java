@@ -41,7 +41,7 @@ public final class LineFormat {
       names = {"-f", "--format"},
       paramLabel = "FORMAT",
       description =
-          "Format as in kcat: %%t topic, %%p partition, %%o offset, %%k key, %%s value, %%h headers, %%T epoch milliseconds, %%d time, %%K and %%S sizes, \\n line end.")
+          "Format as in kcat: %%t topic, %%p partition, %%o offset, %%k key, %%s value, %%h headers, %%T epoch milliseconds, %%d time, %%K and %%S sizes, %%R the size of the value as four bytes, \\n line end.")
   private @Nullable String formatText;
 
   private @Nullable FormatString format;
