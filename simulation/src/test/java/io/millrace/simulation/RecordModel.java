@@ -405,6 +405,12 @@ final class RecordModel {
             && !(state.lost() && partition.electable.stream().anyMatch(brokers::hasUntoldHarm))) {
           partition.electable = new TreeSet<>(state.isr());
           partition.electable.addAll(state.eligible());
+        } else if (last != null && !last.lost()) {
+          // A revision has several decisions, so the state just before the loss may not show.
+          IntPredicate hasLeft = id -> !state.isr().contains(id) && leaves(image, id, place);
+          if (!partition.electable.stream().allMatch(hasLeft::test)) { // the last copy stays
+            partition.electable.removeIf(hasLeft::test);
+          }
         }
         if (isInService(image, topic.id())) {
           partition.allowsUncleanElection = image.allowsUncleanElection(topic.name());
@@ -434,6 +440,16 @@ final class RecordModel {
         purged.add(id);
       }
     }
+  }
+
+  /** Whether a revision takes a replica offline or removes its broker, which ends eligibility. */
+  private boolean leaves(MetadataImage image, int id, Place place) {
+    return isOnline(previous, id, place) && !isOnline(image, id, place);
+  }
+
+  private static boolean isOnline(MetadataImage image, int id, Place place) {
+    BrokerImage broker = image.cluster().broker(id);
+    return broker != null && !broker.storage().isOffline(place.topicId(), place.partition());
   }
 
   private void observeRemoval(int broker) {
