@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.removal.InterruptedCopy;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
@@ -110,6 +111,40 @@ class LogCopyTest {
         .singleElement()
         .matches(log -> log.records() == 7 && log.expiry() != null);
     logs.createCopy(ID, other(), LogConfig.DEFAULT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {InterruptedCopy.MARK_FILE, "set-aside.bak"})
+  void unfinishedCopyWithADamagedNote_canBeUndeleted_whateverElseIsInItsDirectory(String file)
+      throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    SimulatedStorage disk = other().equals(first.describe()) ? first : second;
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 7);
+    restart();
+    String stray = "stray." + ID.topicId() + ".0-stray/";
+    disk.corrupt(stray + "set-aside", 10);
+    disk.open(stray + file, true).close();
+
+    restart();
+
+    assertThat(logs.setAsideLogs()).hasSize(1);
+    TopicPartitionId listed = logs.setAsideLogs().get(0).id();
+    assertThat(logs.getOrCreate(listed, LogConfig.DEFAULT).logEndOffset()).isEqualTo(7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void copyWhoseCreationFailed_doesNotBlockItsPath(int successes) {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    String target = other();
+    (target.equals(first.describe()) ? first : second)
+        .failOnce(SimulatedStorage.Access.CHANGE, successes);
+    assertThatThrownBy(() -> logs.createCopy(ID, target, LogConfig.DEFAULT))
+        .hasMessageContaining("cannot create log");
+
+    restart();
+
+    assertThat(logs.createCopy(ID, target, LogConfig.DEFAULT).logEndOffset()).isZero();
   }
 
   /** A loss before that epoch does not end the expiry, however old the copied records are. */

@@ -311,7 +311,7 @@ final class LogCatalog {
       checkpointer.forget(name);
       storage.createDirectory(name);
       if (copyMark != null) {
-        AtomicFile.write(storage, name, InterruptedCopy.MARK_FILE, copyMark);
+        new InterruptedCopy(storage, name).mark(copyMark);
       }
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);

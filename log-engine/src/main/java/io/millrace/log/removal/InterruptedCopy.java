@@ -13,6 +13,7 @@ import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,18 @@ public record InterruptedCopy(LogStorage storage, String directory) {
   /** The content of the file that marks a directory as a copy. Release 1.3.0 leaves it empty. */
   public static byte[] markOf(int inSyncEpoch) {
     return Integer.toString(inSyncEpoch).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /**
+   * Marks a new directory, durably. It writes in place, because a directory with only a temporary
+   * file would pass for somebody else's, and block its name.
+   */
+  public void mark(byte[] content) throws IOException {
+    try (LogFile file = storage.open(AtomicFile.join(directory, MARK_FILE), true)) {
+      file.write(ByteBuffer.wrap(content), 0);
+      file.force();
+    }
+    storage.syncDirectory(directory);
   }
 
   private int inSyncEpoch() throws IOException {

@@ -125,7 +125,9 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
     // In any other name, the id may be that of a log which needed the place.
     boolean keepsId = KEEPS_ID.equals(stray.group(3));
     // A log that keeps its id counts without records too, because they may all be uploaded.
-    if (!Occupant.of(storage, directory).hasOnlyLogFiles()
+    // The name shows that the directory is ours, so no other file in it may hide the log.
+    if (!storage.isDirectory(directory)
+        || storage.list(directory).isEmpty()
         || !(keepsId
             || LogRecovery.hasRecords(storage, directory)
             || new FormerSegments(storage, directory).exist())) {
