@@ -45,7 +45,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +92,6 @@ final class BrokerRun {
   private boolean registered;
   private boolean logsAreSorted;
   private boolean diverged;
-  private List<TopicPartitionId> openAtEnd = List.of();
 
   private record Parts(Life life, EventLoop loop, SimulatedMetadata metadata, LogManager logs) {}
 
@@ -135,11 +133,6 @@ final class BrokerRun {
 
   boolean hasDiverged() {
     return diverged;
-  }
-
-  /** The logs that were open when this run ended. */
-  List<TopicPartitionId> openAtEnd() {
-    return openAtEnd;
   }
 
   void start() {
@@ -201,11 +194,6 @@ final class BrokerRun {
 
   void end() {
     storePosition();
-    openAtEnd =
-        Stream.concat(
-                parts().logs.logs().stream().map(PartitionLog::id),
-                parts().logs.unopenedLogs().stream())
-            .toList();
   }
 
   /** The product does this soon after each change. Here the file is only read after a stop. */

@@ -281,14 +281,22 @@ final class Disasters {
   void recoverAndCheckNames(KvView backup, boolean adopt, Set<Integer> wiped, Set<Integer> late) {
     wiped.forEach(this::excuseLogsAside);
     Consumer<Predicate<Place>> logsFound = model.quorumLost(wiped, Set.of(), late);
-    life.machines.forEach(machine -> machine.onNextStart(logsFound));
+    // Only a start shows the logs of a disk that was out of service, and what a power cut has left.
+    List<TopicPartitionId> open = new ArrayList<>();
+    for (Machine machine : life.machines) {
+      machine.onNextStart(logsFound.andThen(any -> open.addAll(machine.logsInUse())));
+    }
     if (generationOf(backup) < generationOf(life.store())) {
       model.lackLogsThatWereSetAside(cluster.supersededByRecovery::contains);
     }
-    Map<String, Uuid> owners =
-        certainOwners(imageOf(backup), adopt, late.isEmpty() && wiped.isEmpty());
+    List<TopicImage> likelyOwners =
+        likelyOwners(imageOf(backup), adopt, late.isEmpty() && wiped.isEmpty());
+    Map<String, Uuid> owners = onlyOwners(adopt);
     wiped.forEach(id -> wipe(life.machine(id)));
     recover(backup, adopt, late);
+    likelyOwners.stream()
+        .filter(topic -> isUndisputed(topic, open))
+        .forEach(topic -> owners.putIfAbsent(topic.name(), topic.id()));
     owners.forEach(
         (name, id) -> {
           if (!id.equals(life.image().topics().idsByName().get(name))) {
@@ -299,23 +307,30 @@ final class Disasters {
         });
   }
 
-  /** The topics that a recovery must leave in service, because no log contradicts them. */
-  private Map<String, Uuid> certainOwners(
-      MetadataImage backup, boolean adopt, boolean allLogsCount) {
-    Map<String, Uuid> owners = new TreeMap<>();
+  /** The topics that a recovery must leave in service, unless a log contradicts them. */
+  private List<TopicImage> likelyOwners(MetadataImage backup, boolean adopt, boolean allLogsCount) {
+    List<TopicImage> owners = new ArrayList<>();
     for (TopicImage topic : life.topics()) {
       TopicImage former = backup.topics().topic(topic.name());
-      if (!backup.topics().isKept(topic.id())) {
+      boolean isKnown = backup.topics().isKept(topic.id());
+      if (!isKnown) {
         cluster.reach(
             former == null ? "topic created after the backup" : "topic recreated after the backup");
       }
       if (allLogsCount
           && (adopt || former != null)
           && model.isIntact(topic.id())
-          && isUndisputed(topic, backup)) {
-        owners.put(topic.name(), topic.id());
+          && (!isKnown || life.changes.hasAlwaysOwned(topic.id(), topic.name()))
+          && life.machines.stream().allMatch(machine -> machine.run().hasServed())) {
+        owners.add(topic);
       }
     }
+    return owners;
+  }
+
+  /** The topics that a recovery must leave in service, because their names never had another. */
+  private Map<String, Uuid> onlyOwners(boolean adopt) {
+    Map<String, Uuid> owners = new TreeMap<>();
     life.names.forEach(
         (id, name) -> {
           if ((adopt || name.equals(SchemaTopic.NAME))
@@ -327,14 +342,9 @@ final class Disasters {
     return owners;
   }
 
-  private boolean isUndisputed(TopicImage topic, MetadataImage backup) {
-    List<TopicPartitionId> open =
-        life.machines.stream().flatMap(machine -> machine.run().openAtEnd().stream()).toList();
-    return (!backup.topics().isKept(topic.id())
-            || life.changes.hasAlwaysOwned(topic.id(), topic.name()))
-        && open.stream()
+  private boolean isUndisputed(TopicImage topic, List<TopicPartitionId> open) {
+    return open.stream()
             .allMatch(log -> log.topic().equals(topic.name()) == log.topicId().equals(topic.id()))
-        && life.machines.stream().allMatch(machine -> machine.run().hasServed())
         && open.stream().anyMatch(log -> log.topicId().equals(topic.id()))
         && !hasMissedUndelete(topic, open);
   }

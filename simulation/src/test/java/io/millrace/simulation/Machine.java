@@ -179,12 +179,15 @@ final class Machine implements SimulatedNode.Startup {
     startListeners.add(listener);
   }
 
+  /** The logs of the running broker that are neither deleted nor set aside. */
+  List<TopicPartitionId> logsInUse() {
+    return Stream.concat(
+            node.logs().stream().map(PartitionLog::id), node.logManager().unopenedLogs().stream())
+        .toList();
+  }
+
   private Set<Place> placesWithLog() {
-    return Stream.of(
-            node.logs().stream().map(PartitionLog::id),
-            node.logManager().unopenedLogs().stream(),
-            node.setAsideLogs().stream().map(SetAsideLog::id))
-        .flatMap(ids -> ids)
+    return Stream.concat(logsInUse().stream(), node.setAsideLogs().stream().map(SetAsideLog::id))
         .map(id -> new Place(id.topicId(), id.partition()))
         .collect(Collectors.toSet());
   }
