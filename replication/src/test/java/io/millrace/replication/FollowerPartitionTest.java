@@ -401,6 +401,25 @@ class FollowerPartitionTest {
     assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
   }
 
+  @Test
+  void compactedLog_isRebuilt_ifTheTruncationLeavesNoRecord() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    node.append.execute(() -> node.log.reconfigure(node.logConfig));
+    follow(2, 3, 0).take(data(batch(5, 3, "replaces all earlier records"), 6), listener);
+    node.runAll();
+
+    takeAfterSettingAside(
+        follow(3, 4, 1, 3), // after an unclean election
+        new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 2), false));
+    node.runAll();
+
+    assertThat(node.log.isOffline()).isTrue();
+    assertThat(node.logs.damagedLogs()).containsOnlyKeys(node.log.id());
+    PartitionLog rebuilt = node.logs.rebuild(node.log.id(), node.logConfig);
+    assertThat(rebuilt.damage()).isNull();
+    assertThat(rebuilt.logEndOffset()).isZero();
+  }
+
   @ParameterizedTest
   @CsvSource({"3, false", "4, true"})
   void unfinishedCopyOfACompactedLog_isRebuiltAfterAnUncleanElection(

@@ -741,7 +741,11 @@ public final class SegmentedLog implements PartitionLog {
   public void truncateAsOutdated(long offset, String reason) {
     onDisk("truncation", () -> repair.markNow(new LogDamage(logStartOffset(), reason)));
     truncateTo(offset);
-    takeOutOfService(reason);
+    if (state.damage == null) { // The mark went with the last record, and only it starts a rebuild.
+      markOutdated(reason);
+    } else {
+      takeOutOfService(reason);
+    }
   }
 
   /**
