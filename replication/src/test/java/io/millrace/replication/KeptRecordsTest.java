@@ -244,6 +244,24 @@ class KeptRecordsTest {
     assertThat(kept()).isEqualTo("3-4 stays");
   }
 
+  @Test
+  void uncleanElection_endsManyExpiriesInSeveralReviews_andErasesNoneMeanwhile() {
+    startAndPass(Duration.ofMinutes(5));
+    for (int copy = 1; copy < 120; copy++) {
+      logs.getOrCreate(ID, LogConfig.DEFAULT).appendAsFollower(Batches.ofLeader(0, 1, 0, "v"));
+      ManualLoop.runAll(append, flush);
+      logs.supersede(ID, new SetAsideLog.Expiry(ID.topicId(), 1));
+    }
+    publish(imageOf(MOVED.withLoss(Loss.since(5)), ConfigsImage.EMPTY));
+
+    for (int left : List.of(70, 20, 0)) {
+      clock.advanceMillis(Duration.ofDays(2).toMillis());
+      pass(Duration.ZERO);
+      assertThat(logs.expiringLogs()).hasSize(left);
+      assertThat(logs.setAsideLogs()).hasSize(120);
+    }
+  }
+
   /** A leader whose log has two epochs. */
   private static IntFunction<EpochLookup> leaderWith(
       int firstEpoch, long firstEnd, int lastEpoch, long end) {
