@@ -6,7 +6,9 @@ import io.millrace.health.Finding;
 import io.millrace.log.LogRead;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.ElectLeaders;
 import io.millrace.protocol.ErrorCode;
@@ -114,13 +116,7 @@ class OnlyReplicaSimulationTest {
   void futureEpoch_isReportedUntilItsRecordsAreDeleted_andThenNeedsNoRestart() {
     run(
         story -> {
-          PartitionLog log = story.awaitLeader().log();
-          log.appendLoop()
-              .execute(() -> log.appendAsLeader(story.batch(), log.latestEpoch() + 256));
-          story.pass(1);
-          story.stop();
-          story.node.start();
-          story.pass(10);
+          story.restartWithAFutureEpoch();
 
           story.deleteBefore(RECORDS - 1);
           assertThat(story.write()).isNotEqualTo(ErrorCode.NONE);
@@ -128,6 +124,32 @@ class OnlyReplicaSimulationTest {
 
           story.deleteBefore(RECORDS + 1);
           story.assertHealthyAndWritesAt(RECORDS + 1);
+        });
+  }
+
+  @Test
+  void futureEpochOfDeletedRecords_winsNoLaterElection() {
+    run(
+        story -> {
+          story.restartWithAFutureEpoch();
+          story.deleteBefore(RECORDS + 1);
+          var move = AlterPartitionReassignments.Change.move(TOPIC, 0, List.of(1, 2, 3));
+          story.cluster.ask(new AlterPartitionReassignments(List.of(move), true));
+          story.await("three replicas", () -> story.state().isr().size() == 3);
+          story.stop();
+          story.pass(5);
+          assertThat(story.write()).isEqualTo(ErrorCode.NONE);
+          for (int id : List.of(2, 3)) {
+            story.cluster.node(id).stop(() -> {});
+            story.pass(5);
+          }
+          story.node.start();
+          story.cluster.node(2).start();
+          story.pass(5);
+
+          story.cluster.ask(new ElectLeaders(true, List.of(new ElectLeaders.Partition(TOPIC, 0))));
+
+          assertThat(story.awaitLeader().log().logEndOffset()).isEqualTo(RECORDS + 2);
         });
   }
 
@@ -172,6 +194,15 @@ class OnlyReplicaSimulationTest {
       return answer.join().error();
     }
 
+    void restartWithAFutureEpoch() {
+      PartitionLog log = awaitLeader().log();
+      log.appendLoop().execute(() -> log.appendAsLeader(batch(), log.latestEpoch() + 256));
+      pass(1);
+      stop();
+      node.start();
+      pass(10);
+    }
+
     void deleteBefore(long offset) {
       await("deletion", awaitLeader().deleteRecords(offset, 5_000)::isDone);
       pass(5);
@@ -210,14 +241,18 @@ class OnlyReplicaSimulationTest {
     }
 
     @Nullable ReplicatedPartition leader() {
-      TopicImage topic = node.metadata().image().topics().topic(TOPIC);
-      if (topic == null) {
+      TopicImage topic = cluster.newestImage().topics().topic(TOPIC);
+      if (topic == null || !state().hasLeader()) {
         return null;
       }
-      ReplicatedPartition replica = cluster.replica(node.id, topic.id(), 0);
-      return replica != null && replica.leads(topic.partitions().get(0).leaderEpoch())
-          ? replica
-          : null;
+      ReplicatedPartition replica = cluster.replica(state().leader(), topic.id(), 0);
+      return replica != null && replica.leads(state().leaderEpoch()) ? replica : null;
+    }
+
+    PartitionImage state() {
+      return Objects.requireNonNull(cluster.newestImage().topics().topic(TOPIC))
+          .partitions()
+          .get(0);
     }
 
     ReplicatedPartition awaitLeader() {

@@ -344,6 +344,10 @@ public final class SegmentedLog implements PartitionLog {
           writeStaged();
           state.truncation.settle();
           appendRefused(); // this replica may have refused some before it was leader
+          LeaderEpochs.Start removed = state.lastRemoved;
+          if (removed != null && removed.epoch() > leaderEpoch) {
+            state.lastRemoved = null; // or a damaged epoch would win against all later records
+          }
           state.changeEpochs(state.epochs.with(leaderEpoch, state.nextOffset));
           limitRemovedTombstones();
         });
