@@ -16,6 +16,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.replication.erasure.ErasureGate;
 import io.millrace.replication.erasure.ExpiryRule;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +40,9 @@ final class ExpiringLogs {
   private final LogManager logs;
   private final ReplicaStates states;
   private long nextReviewNanos;
+
+  /** Lets a review begin after the logs that have failed, or they could keep all others waiting. */
+  private int failedCancellations;
 
   ExpiringLogs(ReplicaContext context, LogManager logs, ReplicaStates states) {
     this.context = context;
@@ -69,15 +73,13 @@ final class ExpiringLogs {
     nextReviewNanos = now + REVIEW_NANOS;
     List<SetAsideLog> expired = new ArrayList<>();
     Map<String, List<SetAsideLog>> byDirectory = new TreeMap<>();
-    int cancelled = 0;
+    List<SetAsideLog> needed = new ArrayList<>();
     for (SetAsideLog log : logs.expiringLogs()) {
       Expiry expiry = requireNonNull(log.expiry());
       PartitionImage state = image.topics().partition(expiry.topicId(), log.id().partition());
       PartitionImage known = state != null ? state : ofDeletedTopic(image, expiry, log);
       if (known != null && known.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
-        if (cancelled < MAX_CANCELLATIONS_PER_REVIEW && cancelExpiry(log)) {
-          cancelled++;
-        }
+        needed.add(log);
       } else if (image.topics().isPurged(expiry.topicId())) {
         expired.add(log);
       } else if (state == null || !state.hasLeader()) {
@@ -90,6 +92,8 @@ final class ExpiringLogs {
         byDirectory.computeIfAbsent(directory, path -> new ArrayList<>()).add(log);
       }
     }
+    Collections.rotate(needed, -failedCancellations);
+    needed.stream().limit(MAX_CANCELLATIONS_PER_REVIEW).forEach(this::cancelExpiry);
     byDirectory.forEach((path, kept) -> expired.addAll(overLimit(path, kept)));
     new ErasureGate(image).eraseExpiredLogs(logs, expired);
   }
@@ -119,17 +123,16 @@ final class ExpiringLogs {
         kept, disk.totalBytes(), disk.usableBytes() - disk.space().reserveBytes());
   }
 
-  private boolean cancelExpiry(SetAsideLog log) {
+  private void cancelExpiry(SetAsideLog log) {
     try {
       logs.cancelExpiry(log.id());
       LOG.warn(
           "a log that was set aside no longer expires, because an unclean election may have given"
               + " up its records; 'millrace topics list --deleted' shows it path={}",
           log.path());
-      return true;
-    } catch (LogStorageException e) { // The next review tries again.
+    } catch (LogStorageException e) { // A later review tries again.
       LOG.debug("cannot end the expiry of a log yet path={}", log.path(), e);
-      return false;
+      failedCancellations++;
     }
   }
 }

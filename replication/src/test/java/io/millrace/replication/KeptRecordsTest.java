@@ -14,6 +14,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.removal.SetAsideNote;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.BrokerImage;
@@ -35,6 +36,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.LeaderEndpoint;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -246,12 +248,7 @@ class KeptRecordsTest {
 
   @Test
   void uncleanElection_endsManyExpiriesInSeveralReviews_andErasesNoneMeanwhile() {
-    startAndPass(Duration.ofMinutes(5));
-    for (int copy = 1; copy < 120; copy++) {
-      logs.getOrCreate(ID, LogConfig.DEFAULT).appendAsFollower(Batches.ofLeader(0, 1, 0, "v"));
-      ManualLoop.runAll(append, flush);
-      logs.supersede(ID, new SetAsideLog.Expiry(ID.topicId(), 1));
-    }
+    startWithCopies(120);
     publish(imageOf(MOVED.withLoss(Loss.since(5)), ConfigsImage.EMPTY));
 
     for (int left : List.of(70, 20, 0)) {
@@ -259,6 +256,39 @@ class KeptRecordsTest {
       pass(Duration.ZERO);
       assertThat(logs.expiringLogs()).hasSize(left);
       assertThat(logs.setAsideLogs()).hasSize(120);
+    }
+  }
+
+  @Test
+  void expiriesThatCannotBeEnded_countTowardsTheLimitOfAReview_andKeepNoOtherWaiting() {
+    startWithCopies(120);
+    publish(imageOf(MOVED.withLoss(Loss.since(5)), ConfigsImage.EMPTY));
+    Set<String> tried = new HashSet<>();
+    disk.observeWith(
+        new SimulatedStorage.Observer() {
+          @Override
+          public void written(String path, long position, byte[] bytes) {
+            if (path.endsWith(SetAsideNote.FILE)) {
+              tried.add(path);
+            }
+          }
+        });
+    disk.failForces(true);
+
+    for (int count : List.of(50, 100, 120)) {
+      clock.advanceMillis(2_000);
+      pass(Duration.ZERO);
+      assertThat(tried).hasSize(count);
+    }
+    assertThat(logs.expiringLogs()).hasSize(120);
+  }
+
+  private void startWithCopies(int copies) {
+    startAndPass(Duration.ofMinutes(5));
+    for (int copy = 1; copy < copies; copy++) {
+      logs.getOrCreate(ID, LogConfig.DEFAULT).appendAsFollower(Batches.ofLeader(0, 1, 0, "v"));
+      ManualLoop.runAll(append, flush);
+      logs.supersede(ID, new SetAsideLog.Expiry(ID.topicId(), 1));
     }
   }
 
