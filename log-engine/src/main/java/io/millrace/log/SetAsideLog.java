@@ -33,7 +33,7 @@ public record SetAsideLog(
    * Marks a superseded log that is kept only as a precaution, and may be erased without a purge.
    *
    * @param topicId of the topic that the log is from
-   * @param lastEpoch the leader epoch of its last record
+   * @param lastEpoch the leader epoch of its last record; -1 if that record is not known
    */
   public record Expiry(Uuid topicId, int lastEpoch) {}
 

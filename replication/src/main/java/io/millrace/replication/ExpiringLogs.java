@@ -78,7 +78,7 @@ final class ExpiringLogs {
       Expiry expiry = requireNonNull(log.expiry());
       PartitionImage state = image.topics().partition(expiry.topicId(), log.id().partition());
       PartitionImage known = state != null ? state : ofDeletedTopic(image, expiry, log);
-      if (known != null && known.loss().lastUncleanEpoch() > expiry.lastEpoch()) {
+      if (known != null && known.loss().lastUncleanEpoch() > Math.max(0, expiry.lastEpoch())) {
         needed.add(log);
       } else if (image.topics().isPurged(expiry.topicId())) {
         expired.add(log);
@@ -106,12 +106,13 @@ final class ExpiringLogs {
 
   /**
    * A copy also goes once the partition has deleted all its offsets. Its later records must outlast
-   * a smaller deletion, because an unnoticed restore may have made them the last copy.
+   * a smaller deletion, because an unnoticed restore may have made them the last copy. A log whose
+   * last record is not known may continue after its noted end.
    */
   private boolean isDue(SetAsideLog log, Expiry expiry) {
     ReplicatedPartition replica = states.partition(expiry.topicId(), log.id().partition());
     return context.clock().earliestMillis() >= expiresAtMs(log)
-        || (replica != null && replica.tier().startOffset() >= log.endOffset());
+        || (replica != null && expiry.lastEpoch() >= 0 && replica.tier().startOffset() >= log.endOffset());
   }
 
   private List<SetAsideLog> overLimit(String path, List<SetAsideLog> kept) {

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.EventLoop;
@@ -281,6 +282,37 @@ class KeptRecordsTest {
       assertThat(tried).hasSize(count);
     }
     assertThat(logs.expiringLogs()).hasSize(120);
+  }
+
+  @Test
+  void movedLogThatWasNeverOpened_outlastsADeletionUpToItsRecoveryPoint() throws IOException {
+    clock.advanceMillis(Duration.ofMinutes(5).toMillis()); // a checkpoint
+    ManualLoop.runAll(append, flush);
+    requireNonNull(logs.log(ID)).appendAsFollower(Batches.ofLeader(4, 3, 0, "v4"));
+    ManualLoop.runAll(append, flush);
+    logs.abandon();
+    disk.kill();
+    disk.corrupt(ID.directoryName() + "/partition.metadata", 25);
+    openLogs();
+    assertThat(logs.unopenedLogs()).containsExactly(ID);
+    startAndPass(Duration.ofMinutes(5));
+    assertThat(kept()).isEqualTo("0-4 expires");
+
+    logs.getOrCreate(ID, LogConfig.DEFAULT).truncateFullyAndStartAt(4);
+    publishReturn();
+    pass(Duration.ofHours(1));
+    assertThat(kept()).isEqualTo("0-4 expires");
+
+    pass(Duration.ofDays(1));
+    assertThat(kept()).isEmpty();
+  }
+
+  /** Broker 1 leads the partition again. */
+  private void publishReturn() {
+    registry.close();
+    ManualLoop.runAll(loop, append, flush);
+    image = imageOf(new PartitionImage(0, List.of(1), List.of(1), 1, 6, 6), ConfigsImage.EMPTY);
+    startAndPass(Duration.ZERO);
   }
 
   private void startWithCopies(int copies) {

@@ -40,7 +40,7 @@ public final class ExpiryRule {
   public static @Nullable Expiry expiryOf(Uuid topicId, int lastEpoch, PartitionImage state) {
     int epoch = Math.max(0, lastEpoch);
     return epoch >= state.loss().lastUncleanEpoch() && epoch <= state.leaderEpoch()
-        ? new Expiry(topicId, epoch)
+        ? new Expiry(topicId, lastEpoch)
         : null;
   }
 
