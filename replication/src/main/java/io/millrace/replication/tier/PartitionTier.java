@@ -10,6 +10,7 @@ import io.millrace.log.LogConfig;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TierConfig;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.protocol.TopicNames;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -319,7 +320,8 @@ public final class PartitionTier {
     if (isTiered() && offset > Math.max(remote.startOffset(), deletedBefore)) {
       return deleteBefore(offset, leaderEpoch);
     }
-    if (isTiered() || !context.isRecovered() || hasNoUnlistedUploads) {
+    boolean canBeTiered = !TopicNames.isInternal(log.id().topic());
+    if (isTiered() || !canBeTiered || !context.isRecovered() || hasNoUnlistedUploads) {
       return CompletableFuture.completedFuture(null);
     }
     return objects
