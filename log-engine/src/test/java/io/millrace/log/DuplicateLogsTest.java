@@ -161,6 +161,22 @@ class DuplicateLogsTest {
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
   }
 
+  @Test
+  void outdatedLogWhoseLastBatchHasMoved_doesNotHideAMissingOne() throws IOException {
+    write(fixture.disk, false, "a", "b", "c", "d");
+    stopAndRemove(ID);
+    LogFixture old = LogFixture.withoutJournal();
+    old.append("a");
+    long size = old.log.sizeInBytes();
+    old.append("b");
+    old.disk.corrupt(ID.directoryName() + "/" + SegmentFiles.name(0, SegmentFiles.LOG), size + 6);
+    old.disk.kill();
+
+    start(old.disk, fixture.disk);
+
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+  }
+
   /** The fixture begins with one. */
   private void eraseTheEmptyLog() {
     fixture.manager.keep(ID);

@@ -209,7 +209,7 @@ public final class DirectoryLogManager implements LogManager {
   /** A log that is missing may have got another directory, another name, or both. */
   private void forgetMovedLogs(boolean areInUse) {
     Map<Key, Long> ends = new HashMap<>();
-    logs().forEach(log -> ends.merge(Key.of(log.id()), log.logEndOffset(), Math::max));
+    logs().forEach(log -> ends.merge(Key.of(log.id()), log.credibleEndOffset(), Math::max));
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
       if (unopened.get(id) instanceof Refused refused
           && (isMoved(id, refused, areInUse) || wasRenamed(id, refused, ends))) {
