@@ -112,7 +112,9 @@ final class ExpiringLogs {
   private boolean isDue(SetAsideLog log, Expiry expiry) {
     ReplicatedPartition replica = states.partition(expiry.topicId(), log.id().partition());
     return context.clock().earliestMillis() >= expiresAtMs(log)
-        || (replica != null && expiry.lastEpoch() >= 0 && replica.tier().startOffset() >= log.endOffset());
+        || (replica != null
+            && expiry.lastEpoch() >= 0
+            && replica.tier().startOffset() >= log.endOffset());
   }
 
   private List<SetAsideLog> overLimit(String path, List<SetAsideLog> kept) {

@@ -129,6 +129,17 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
     return !state.lost() && state.isr().contains(report.brokerId());
   }
 
+  /**
+   * Whether this first report ends the wait for the broker, and other brokers are still awaited.
+   */
+  boolean yieldsToOthers(Uuid topicId, PartitionImage state) {
+    List<LogEnd> chosen = notes.chosenEnds(topicId);
+    return report.firstStart() != null
+        && isWaiting(state, chosen)
+        && state.isr().size() > 1
+        && isAwaitedInVain(topicId, state, chosen.get(state.partition()));
+  }
+
   /** Whether the partition is lost, and this broker has more of it than any other. */
   boolean isBestCopy(Uuid topicId, int partition) {
     PartitionImage state = image.topics().partition(topicId, partition);

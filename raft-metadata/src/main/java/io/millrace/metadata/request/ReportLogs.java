@@ -207,7 +207,7 @@ public record ReportLogs(
                     && end.epoch() < firstEpoch
                     && !late.isBestCopy(topicId, index)
                     && (isAhead(end, topic.partition(index), chosen)
-                        || mayDiffer(topic, index, notes))) {
+                        || mayDiffer(topic, index, notes, late))) {
                   setAside.computeIfAbsent(topicId, id -> new ArrayList<>()).add(index);
                 }
               });
@@ -216,11 +216,11 @@ public record ReportLogs(
     return new ControlDecision<>(late.changes(), new Response(true, setAside, purged));
   }
 
-  private boolean mayDiffer(TopicImage topic, int partition, RecoveryNotes notes) {
+  private boolean mayDiffer(TopicImage topic, int partition, RecoveryNotes notes, LateReport late) {
     PartitionImage state = topic.partition(partition);
     return mayBeOfAnotherHistory(notes)
         && state != null
-        && needsComparison(topic.id(), state, notes)
+        && (needsComparison(topic.id(), state, notes) || late.yieldsToOthers(topic.id(), state))
         && !hasPrefixOf(notes.chosenSample(topic.id(), partition), topic.id(), partition);
   }
 

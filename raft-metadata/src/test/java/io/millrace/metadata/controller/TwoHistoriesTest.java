@@ -87,6 +87,22 @@ class TwoHistoriesTest {
     assertThat(inSync(cluster)).containsExactly(1);
   }
 
+  @Test
+  void awaitedBrokerThatIsBehind_setsItsLogAside() {
+    RecoveredCluster cluster =
+        new RecoveredCluster()
+            .topic("t", 1, 2)
+            .written(1, "t", 0, 200, 'a')
+            .written(2, "t", 0, 150, 'b')
+            .written(3, "t", 0, 180, 'a')
+            .diverged(3)
+            .recover(true, Set.of(), 3);
+
+    assertThat(cluster.start(2)).hasSize(1);
+    assertThat(cluster.start(1)).isEmpty();
+    assertThat(inSync(cluster)).containsExactly(1);
+  }
+
   @ParameterizedTest
   @CsvSource({"a, 0", "b, 1"})
   void diskFromBeforeTheRecovery_isComparedAgain_althoughItsBrokerIsInSync(
