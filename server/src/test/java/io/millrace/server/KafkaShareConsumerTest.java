@@ -186,6 +186,7 @@ class KafkaShareConsumerTest {
       transactional.abortTransaction();
       transactional.beginTransaction();
       transactional.send(new ProducerRecord<>("paid", "committed"));
+      transactional.flush();
       transactional.commitTransaction();
 
       assertThat(receive(consumer, 1))

@@ -102,6 +102,7 @@ class TlsListenerTest {
       producer.initTransactions();
       producer.beginTransaction();
       written.forEach(value -> producer.send(new ProducerRecord<>("large", 0, "", value)));
+      producer.flush();
       producer.commitTransaction();
     }
     node.close();

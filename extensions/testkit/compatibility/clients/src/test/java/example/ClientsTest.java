@@ -47,6 +47,7 @@ class ClientsTest {
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("orders", codec));
+      producer.flush();
       producer.commitTransaction();
     }
     cluster.restartNode(1);

@@ -317,6 +317,7 @@ abstract class GroupsCases {
       producer.abortTransaction();
       producer.beginTransaction();
       producer.send(new ProducerRecord<>(topic, "committed"));
+      producer.flush();
       producer.commitTransaction();
       producer.beginTransaction();
       long open = producer.send(new ProducerRecord<>(topic, "open")).get().offset();

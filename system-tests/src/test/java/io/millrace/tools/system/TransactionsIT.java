@@ -190,6 +190,7 @@ class TransactionsIT {
       assertThatThrownBy(first::commitTransaction).isInstanceOf(ProducerFencedException.class);
       second.beginTransaction();
       second.send(new ProducerRecord<>("fenced", "kept"));
+      second.flush();
       second.commitTransaction();
     }
   }
