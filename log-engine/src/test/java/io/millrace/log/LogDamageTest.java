@@ -901,6 +901,29 @@ final class LogDamageTest {
     assertThat(SalvageTest.allValues(fixture)).hasSize(7).doesNotHaveDuplicates();
   }
 
+  /** Otherwise a deletion up to the damage would erase the intact batches after it. */
+  @Test
+  void formerSegmentWithDamage_isSetAsideWithoutAKnownLastRecord() throws IOException {
+    LogFixture fixture = eight();
+    int lastEpoch = fixture.log.latestEpoch();
+    stop(fixture);
+    try (LogFile file = fixture.disk.open(segment(2), false)) {
+      fixture.disk.corrupt(segment(2), file.size() / 2 + 8); // the length of the second batch
+    }
+    fixture.reopen();
+    assertThat(fixture.log.read(3, 100, 8, true)).isInstanceOf(LogRead.Failed.class);
+    fixture.run();
+    fixture.log.takeOutOfService("damaged");
+    rebuild(fixture);
+
+    fixture.log.settleFormer(epoch -> new SetAsideLog.Expiry(LogFixture.ID.topicId(), epoch));
+    fixture.run();
+
+    assertThat(fixture.manager.setAsideLogs())
+        .extracting(log -> log.endOffset() + " " + Objects.requireNonNull(log.expiry()).lastEpoch())
+        .containsExactlyInAnyOrder("3 -1", "8 " + lastEpoch);
+  }
+
   @Test
   void readThatHitsDamage_returnsTheBatchesBeforeIt() throws IOException {
     LogDamageFixture damaged = new LogDamageFixture();
