@@ -113,6 +113,21 @@ class LogCopyTest {
     logs.createCopy(ID, other(), LogConfig.DEFAULT);
   }
 
+  /** After a rollback, an undelete would keep the mark, and a crash would then erase the log. */
+  @Test
+  void unfinishedCopyThatIsSetAside_losesItsMark() throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    SimulatedStorage disk = other().equals(first.describe()) ? first : second;
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 7);
+
+    restart();
+    cutPower();
+
+    assertThat(disk.list("stray." + ID.topicId() + ".0-stray"))
+        .contains("set-aside")
+        .doesNotContain(InterruptedCopy.MARK_FILE);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {InterruptedCopy.MARK_FILE, "set-aside.bak"})
   void unfinishedCopyWithADamagedNote_canBeUndeleted_whateverElseIsInItsDirectory(String file)

@@ -80,6 +80,7 @@ class ErasureRulesTest {
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "SetAsideLogs.moveBack", // the rest remove single files
             "DirectoryOpener.resumeFromLastStop",
+            "InterruptedCopy.setAside",
             "LogCatalog.completeCopy",
             "LogCatalog.setAsideOccupant",
             "LogCatalog.takeOutFrom",

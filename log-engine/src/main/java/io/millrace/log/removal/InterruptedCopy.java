@@ -72,18 +72,23 @@ public record InterruptedCopy(LogStorage storage, String directory) {
       return false;
     }
     long start = bases.get(0);
+    String renamed;
     try {
-      setAside.add(
-          directory,
-          OffsetsCheckpoint.Entry.startingAt(id, start),
-          end.offset,
-          Reason.SUPERSEDED,
-          new Expiry(id.topicId(), Math.max(end.epoch, inSyncEpoch())),
-          CompletableFuture.completedFuture(null));
-      return true;
+      renamed =
+          setAside.add(
+              directory,
+              OffsetsCheckpoint.Entry.startingAt(id, start),
+              end.offset,
+              Reason.SUPERSEDED,
+              new Expiry(id.topicId(), Math.max(end.epoch, inSyncEpoch())),
+              CompletableFuture.completedFuture(null));
     } catch (DiskFullException e) {
       return false;
     }
+    // Release 1.3.0 would keep the mark at an undelete, and then erase the log after a crash.
+    storage.delete(AtomicFile.join(renamed, MARK_FILE));
+    storage.syncDirectory(renamed);
+    return true;
   }
 
   /** The end of the readable batches of a segment; epoch -1 if there is none. */

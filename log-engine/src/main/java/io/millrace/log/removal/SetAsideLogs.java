@@ -130,8 +130,9 @@ public final class SetAsideLogs {
    * @param wantedExpiry only for a superseded log. It does not apply to a log with former segments,
    *     because nothing has shown that another log has their records
    * @param closed completes when its files are closed
+   * @return the new name of the directory
    */
-  public synchronized void add(
+  public synchronized String add(
       String directory,
       OffsetsCheckpoint.Entry known,
       long endOffset,
@@ -184,6 +185,7 @@ public final class SetAsideLogs {
           note.listedAs(),
           path);
     }
+    return log.directory();
   }
 
   /** Keeps the intact batches that a recovery of this log removes. */
