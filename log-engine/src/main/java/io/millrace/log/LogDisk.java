@@ -81,8 +81,9 @@ public record LogDisk(List<DirectoryStatus> directories) {
   }
 
   /**
-   * The room of a broker with these directories. A copy must fit on each disk that {@link
-   * NewLogRule} gives one of the next replicas. Unknown if an online directory has no size.
+   * The room of a broker with these directories, or unknown if an online directory has no size. The
+   * controller cannot choose the disk of a moved replica, so the room for copies is the smallest
+   * among the disks that {@link NewLogRule} would choose next.
    */
   public static Room roomOfAll(List<DirectoryStatus> directories) {
     List<DirectoryStatus> online = directories.stream().filter(DirectoryStatus::isOnline).toList();

@@ -28,8 +28,8 @@ final class SpareThread {
   }
 
   /**
-   * Sets what the spare thread does for a new reader. That work may run at the same time as the
-   * reader's own tasks.
+   * Sets the task that serves the consumer group while the application's executor is late. Call it
+   * when {@code process} or a publisher starts. The task may run beside those of the executor.
    */
   void standBy(Runnable newWork) {
     work = newWork;

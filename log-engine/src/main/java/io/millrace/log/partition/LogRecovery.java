@@ -258,10 +258,11 @@ public final class LogRecovery {
   }
 
   /**
-   * The end of a log whose topic's configs are not known. After the compacted part, a gap before
-   * the last batch is most likely a damaged base offset, so that batch proves only one more offset.
+   * The end with which a log is compared while its topic's configs are not known. Unless compaction
+   * explains it, a gap before the last batch most likely means that this batch's base offset is
+   * damaged. The batch then counts as one record at the start of the gap.
    *
-   * @param gap -1 if there is none
+   * @param gap the first missing offset; -1 if there is no gap
    */
   static long credibleEnd(long logEnd, long gap, long compactedEnd) {
     return gap >= compactedEnd && gap >= 0 ? gap + 1 : logEnd;

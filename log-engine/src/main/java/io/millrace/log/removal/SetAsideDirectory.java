@@ -34,7 +34,8 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
       Pattern.compile("stray\\." + ID + "\\.(\\d{1,9})(\\.\\d+)?-stray");
 
   /**
-   * Ends the name of a log that keeps its topic id. Other names count from 2, or have no number.
+   * In {@code stray.ID.PARTITION.1-stray}, this number says that ID is the log's own topic id.
+   * Other stray directories have no such number, or one from 2 on that only makes the name unique.
    */
   private static final String KEEPS_ID = ".1";
 

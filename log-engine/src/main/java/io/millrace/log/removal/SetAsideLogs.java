@@ -236,7 +236,7 @@ public final class SetAsideLogs {
         && !LogRecovery.hasRecords(storage, log.directory());
   }
 
-  /** Does nothing if the log has no placeholder. */
+  /** Removes the directory that stands in for a deleted log without a readable topic id, if any. */
   public void removePlaceholder(TopicPartitionId id) throws IOException {
     SetAsideDirectory log = get(id);
     if (log != null && hasPlaceholder(id)) {

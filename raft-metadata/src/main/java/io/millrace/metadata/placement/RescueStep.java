@@ -63,7 +63,10 @@ final class RescueStep {
   private final Rooms rooms;
   private final List<Integer> receivers;
 
-  /** By pool, the bytes that moves in progress or recent ones are about to free. */
+  /**
+   * The bytes that moves in progress or recent ones are about to free, by {@link Rooms#pool}, which
+   * is a group of brokers that share their free space.
+   */
   private final Map<Integer, Long> freeing = new HashMap<>();
 
   /**

@@ -130,7 +130,8 @@ record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
   }
 
   /**
-   * Whether this first report ends the wait for the broker, and other brokers are still awaited.
+   * Whether the broker's first report since the recovery takes it out of the partition's in-sync
+   * set, while other members of that set are still awaited.
    */
   boolean yieldsToOthers(Uuid topicId, PartitionImage state) {
     List<LogEnd> chosen = notes.chosenEnds(topicId);

@@ -70,7 +70,7 @@ public final class MovePace implements CopyLimit {
   private final IntSupplier leaders;
   private boolean leaderHasHeadroom;
 
-  /** The step that the disks' headroom allows. */
+  /** The fastest pace that both disks have headroom for, from 0 to {@link #TOP_STEP}. */
   private int allowedStep;
 
   /** The step in use, which is 0 during a lull or while another move comes first. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the batch holds. Used by one thread at a time.
  */
 final class IdScan implements SchemaIdField.Visitor {
-  /** As many as a response names for one partition. */
+  /** A produce response lists at most this many invalid records of one partition. */
   static final int MAX_NAMED_RECORDS = 100;
 
   static final int MAX_DISTINCT = 100;

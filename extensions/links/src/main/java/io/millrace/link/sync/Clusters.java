@@ -42,7 +42,10 @@ interface Clusters {
   /** Returns the errors, by group. Leaves out the topics that have switched meanwhile. */
   Map<String, ErrorCode> write(List<GroupWrite> writes);
 
-  /** Follows the writes of a decision. Returns whether the queues let a promotion switch. */
+  /**
+   * Copies the state of queues, after {@link #write} has copied their start offsets. Returns false
+   * if a promotion must wait, because the mirrors do not know yet which messages are done.
+   */
   default boolean copyQueues(Observation now, Decision decision) {
     return true;
   }

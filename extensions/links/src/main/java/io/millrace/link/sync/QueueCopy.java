@@ -64,7 +64,10 @@ final class QueueCopy {
     this.revisions = revisions;
   }
 
-  /** Returns whether the queues let a promotion switch. */
+  /**
+   * Returns whether a promotion may end, because the mirrors know which messages are done in every
+   * queue, except in those whose failure is tolerated.
+   */
   boolean run() {
     Step step = decision.promotion().step();
     boolean isLast = step == Step.COPY_LAST || step == Step.SWITCH;
