@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
@@ -38,6 +39,7 @@ public final class HttpNodes implements AutoCloseable {
   private final List<Integer> ports;
   private final EmbeddedCluster nodes;
   private final Map<Integer, NodeContext> contexts = new ConcurrentHashMap<>();
+  private final Set<Integer> nodesWithFullDisk = ConcurrentHashMap.newKeySet();
 
   /**
    * @param settings by node id, from 1; the listeners are CLIENT and CONTROLLER
@@ -137,18 +139,23 @@ public final class HttpNodes implements AutoCloseable {
             Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
             (what, cause) -> {},
             List.of(console, new LinkExtension()))
-        .withDisks(HttpNodes::halfEmpty);
+        .withDisks(files -> withFixedSize(id, files));
+  }
+
+  /** Leaves the node's disk less free space than its reserve. */
+  public void fillDisk(int id) {
+    nodesWithFullDisk.add(id);
   }
 
   /** Hides how full the machine's disk is, because a nearly full one makes a cluster degraded. */
-  private static LogStorage halfEmpty(LogStorage files) {
+  private LogStorage withFixedSize(int id, LogStorage files) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           try {
             return switch (method.getName()) {
               case "equals" -> proxy == arguments[0];
               case "totalBytes" -> DISK_BYTES;
-              case "usableBytes" -> DISK_BYTES / 2;
+              case "usableBytes" -> nodesWithFullDisk.contains(id) ? 100L << 20 : DISK_BYTES / 2;
               default -> method.invoke(files, arguments);
             };
           } catch (InvocationTargetException e) {

@@ -76,6 +76,20 @@ class ProbesIT {
   }
 
   @Test
+  void ready_afterARestartOnAFullDisk_claimsNoProgress(@TempDir Path directory) {
+    try (HttpNodes nodes = new HttpNodes(directory, 3, id -> Map.of()).startAll();
+        Admin admin = Admin.builder().bootstrapServers(nodes.address(1)).build()) {
+      admin.createTopic(NewTopic.of("orders", 3, 3)).join();
+
+      nodes.fillDisk(3);
+      nodes.start(3);
+
+      expect(nodes.http(1), "cluster", 503, "full disks whose replicas are out of sync: 1");
+      expect(nodes.http(3), "ready", 503, "replicas that are out of sync: 3");
+    }
+  }
+
+  @Test
   void takenPort_stopsTheNodeOnlyIfItWasConfigured(@TempDir Path directory) throws IOException {
     try (ServerSocket taken = new ServerSocket(0);
         HttpNodes configured =

@@ -67,7 +67,7 @@ public final class Probes {
     }
     int behind = hasCaughtUp ? 0 : state.replicas(node).behindHere();
     hasCaughtUp = behind == 0;
-    return behind == 0 ? ok() : no("replicas that are catching up: " + behind);
+    return behind == 0 ? ok() : no("replicas that are out of sync: " + behind);
   }
 
   public CompletableFuture<Response> safeToStop() {
