@@ -1,5 +1,6 @@
 package io.millrace.store;
 
+import io.millrace.api.Internal;
 import io.millrace.config.ConfigException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -15,7 +16,14 @@ import java.util.ServiceLoader;
  * @param usesVirtualHost whether the bucket's name goes into the endpoint's host, not into its path
  */
 public record BucketAddress(
-    URI url, String endpoint, String region, String authorities, boolean usesVirtualHost) {
+    URI url,
+    String endpoint,
+    String region,
+    @Internal String authorities,
+    @Internal boolean usesVirtualHost) {
+
+  @Internal
+  public BucketAddress {}
 
   /** A server with a public certificate and the bucket's name in the path. */
   public BucketAddress(URI url, String endpoint, String region) {

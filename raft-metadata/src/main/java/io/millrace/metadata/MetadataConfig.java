@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.controller.ControllerConfig;
 import io.millrace.metadata.network.NodeLogin;
 import io.millrace.metadata.quorum.QuorumConfig;
@@ -42,7 +43,7 @@ public record MetadataConfig(
     @Nullable NodeTrust trust,
     @Nullable NodeLogin login,
     @Nullable Duration heartbeatInterval,
-    @Nullable InetAddress secondAddress) {
+    @Internal @Nullable InetAddress secondAddress) {
 
   /** Settings for a voter that listens on one address. */
   public MetadataConfig(
@@ -97,6 +98,7 @@ public record MetadataConfig(
         null);
   }
 
+  @Internal
   public MetadataConfig {
     voters = List.copyOf(voters);
     if (voters.isEmpty()) {

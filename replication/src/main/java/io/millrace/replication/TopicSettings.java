@@ -55,6 +55,9 @@ public final class TopicSettings implements PartitionConfigSource {
       @Internal @Nullable SchemaValidation schemaValidation,
       @Internal boolean isRelayed) {
 
+    @Internal
+    public Settings {}
+
     /** Without schema validation and the relay. */
     public Settings(
         LogConfig log,

@@ -1,5 +1,6 @@
 package io.millrace.client.group;
 
+import io.millrace.api.Internal;
 import io.millrace.client.GroupConfig;
 import io.millrace.client.MemberIdentity;
 import io.millrace.client.MillraceException;
@@ -112,6 +113,7 @@ public final class GroupClient {
   }
 
   /** Whether partitions are lost, or an event waits that may revoke some. */
+  @Internal
   public boolean hasEvents() {
     return lost || !events.isEmpty();
   }

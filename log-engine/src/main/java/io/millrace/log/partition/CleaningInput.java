@@ -32,6 +32,9 @@ public record CleaningInput(
     LogConfig config,
     @Internal boolean needsSpace) {
 
+  @Internal
+  public CleaningInput {}
+
   /** For a log on a disk that has room. */
   public CleaningInput(
       SegmentedLog log,

@@ -114,6 +114,9 @@ public final class AutomaticMoves {
       @Internal IntUnaryOperator pool) {
     public static final Disks UNKNOWN = new Disks(Map.of(), Set.of(), Set.of());
 
+    @Internal
+    public Disks {}
+
     public Disks(Map<Integer, Long> room, Set<Integer> copying, Set<Replica> failed) {
       this(room, copying, failed, Map.of());
     }

@@ -62,6 +62,7 @@ public record RegisterBroker(
     this(brokerId, incarnation, directory, rack, endpoints, false);
   }
 
+  @Internal
   public RegisterBroker {
     endpoints = List.copyOf(endpoints);
   }

@@ -46,6 +46,7 @@ public record ReportSizes(
     }
   }
 
+  @Internal
   public ReportSizes {
     bytes = Map.copyOf(bytes);
   }

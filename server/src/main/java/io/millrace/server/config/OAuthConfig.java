@@ -92,6 +92,9 @@ public record OAuthConfig(
           false,
           "Accepts any aud claim if no audience is expected, also that of another service.");
 
+  @Internal
+  public OAuthConfig {}
+
   /** Without groups. */
   public OAuthConfig(
       URL keySet,

@@ -25,6 +25,9 @@ public record Identity(
   public static final int NO_NODE = -1;
   public static final long NOT_STORED = -1;
 
+  @Internal
+  public Identity {}
+
   /** An identity without groups. */
   public Identity(
       Principal principal, InetAddress address, boolean byToken, long userRevision, int nodeId) {

@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
  */
 public record ProvenUser(
     Principal principal, long revision, BooleanSupplier isValid, @Internal UserGroups groups) {
+  @Internal
+  public ProvenUser {}
+
   /** A user without groups. */
   public ProvenUser(Principal principal, long revision, BooleanSupplier isValid) {
     this(principal, revision, isValid, UserGroups.NONE);

@@ -34,9 +34,12 @@ public final class Authentication {
       List<String> methods,
       int node,
       boolean readOnly,
-      @Nullable String singleSignOnUrl,
-      List<String> groups,
-      int groupCount) {
+      @Internal @Nullable String singleSignOnUrl,
+      @Internal List<String> groups,
+      @Internal int groupCount) {
+    @Internal
+    public SessionState {}
+
     public SessionState(
         @Nullable String user,
         boolean loginRequired,
