@@ -198,8 +198,8 @@ final class FormerSegmentsReview {
 
   /**
    * Sets aside a run of segments as a log of its own. If the run is damaged, an undelete later cuts
-   * it at the damage, and sets aside the intact batches that follow. Those batches may lie after the
-   * noted end, so the expiry says that the last record is not known.
+   * it at the damage, and sets aside the intact batches that follow. Those batches may lie after
+   * the noted end, so the expiry says that the last record is not known.
    */
   private void setAside(String directory, Run run) throws IOException {
     Expiry keptExpiry = expiry.apply(run.last().epoch());
