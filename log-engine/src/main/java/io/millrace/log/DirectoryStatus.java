@@ -87,7 +87,10 @@ public record DirectoryStatus(
     return Math.min(ROOM_TO_GO_ON, totalBytes / PART_TO_GO_ON);
   }
 
-  /** The room of its disk, as if no other directory were there. Adds up the sizes of all logs. */
+  /**
+   * The room of this directory's disk, ignoring other directories on that disk. Adds up the sizes
+   * of all logs.
+   */
   @Internal
   public Room room() {
     return new LogDisk(List.of(this)).room();

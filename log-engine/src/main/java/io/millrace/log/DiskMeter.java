@@ -45,10 +45,13 @@ public final class DiskMeter {
   /** Smaller flush passes cause no pressure: their producers keep up even if flushes are slow. */
   private static final int LARGE_PASS_BYTES = 64 << 10;
 
-  /** With this factor, the pressure settles where slow passes take a tenth of the time. */
+  /**
+   * Each slow pass extends the pressure by this multiple of its duration, so the pressure settles
+   * where slow passes take a tenth of the time.
+   */
   private static final int PRESSURE_PER_SLOW_PASS = 10;
 
-  /** A flush pass that takes this long counts as a queue for the disk, however few bytes it has. */
+  /** A flush pass this long shows that records are queueing for the disk, even if it is small. */
   private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** At full pressure, background work rests this many times as long as it has run. */
@@ -132,7 +135,10 @@ public final class DiskMeter {
     return (double) Math.max(0, pressureEndNanos.get() - clock.monotonicNanos()) / SECOND_NANOS;
   }
 
-  /** Whether this work has made progress a moment ago. Work that is stuck holds up nothing. */
+  /**
+   * Whether this class of work made progress recently. Stuck work counts as inactive, so that other
+   * work does not yield to it.
+   */
   public boolean isActive(Work work) {
     return clock.monotonicNanos() - activeUntilNanos.get(work.ordinal()) < 0;
   }
@@ -153,7 +159,7 @@ public final class DiskMeter {
     return now.isLasting() ? now.average() : null;
   }
 
-  /** Whether work that can take its time may become faster. */
+  /** Whether the disk has spare capacity, so that moves and background work may speed up. */
   public boolean hasHeadroom() {
     boolean isSaturated = lastSecond().isSaturated();
     Window now = window;

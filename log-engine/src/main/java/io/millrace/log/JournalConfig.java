@@ -4,7 +4,7 @@ import io.millrace.api.Internal;
 import java.util.function.BooleanSupplier;
 
 /**
- * Settings of the journal of each log directory, and of the loops that protect its commits.
+ * Settings of the journal of each log directory, and of the pacing of flushes and reads.
  *
  * @param bytes {@code log.journal.bytes}: about how much disk space it may use; 0 turns it off
  * @param inlineFlushNanos while flushes of the journal take less than this on average, the append

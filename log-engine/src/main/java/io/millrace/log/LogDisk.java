@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 @Internal
 public record LogDisk(List<DirectoryStatus> directories) {
   /**
-   * How many future replicas to consider. The controller gives a broker fewer than this at a time.
+   * How many future replicas {@code roomOfAll} chooses a disk for. The controller gives a broker
+   * fewer than this at a time.
    */
   private static final int REPLICAS_AT_A_TIME = 20;
 

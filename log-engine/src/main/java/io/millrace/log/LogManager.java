@@ -236,7 +236,7 @@ public interface LogManager {
   }
 
   /**
-   * As {@link #setAside}.
+   * Like {@link #setAside}, but the log can expire.
    *
    * @param expiry null if the log stays until someone purges it
    */
@@ -270,8 +270,8 @@ public interface LogManager {
   PartitionLog createCopy(TopicPartitionId id, String directory, LogConfig config);
 
   /**
-   * @param inSyncEpoch the leader epoch in which the replica is in sync, or -1. Earlier losses are
-   *     then no reason to keep an unfinished copy for good
+   * @param inSyncEpoch the leader epoch in which the replica is in sync, or -1. If the copy is set
+   *     aside unfinished, an unclean election up to this epoch does not keep it from expiring
    */
   @Internal
   default PartitionLog createCopy(

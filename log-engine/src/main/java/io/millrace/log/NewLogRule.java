@@ -28,7 +28,9 @@ public final class NewLogRule {
       return new Candidate(fileSystemId, totalBytes, freeBytes, logs + 1);
     }
 
-    /** A disk of unknown size is not full. */
+    /**
+     * Takes the other candidate's sizes if this disk's are unknown, so that it does not look full.
+     */
     private Candidate orSizesOf(Candidate other) {
       return totalBytes > 0
           ? this

@@ -335,8 +335,9 @@ public interface PartitionLog {
   void takeOutOfService(String reason);
 
   /**
-   * Marks a compacted log as damaged if its recovery has found a gap before the last batch, where
-   * no compaction has been. Only a mirror gets such gaps. Call it before the log's first role.
+   * Marks a compacted log as damaged if its recovery has found a gap before the last batch, in the
+   * part that was never compacted. Only in a mirror is such a gap valid. Call this before the log's
+   * first role.
    */
   @Internal
   default void rejectUnexplainedGap() {}

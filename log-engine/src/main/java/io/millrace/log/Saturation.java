@@ -3,10 +3,12 @@ package io.millrace.log;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rule that tells from the seconds of a {@link DiskMeter} whether producers saturate a disk.
+ * The rule that tells from the per-second samples of a {@link DiskMeter} whether producers saturate
+ * a disk.
  *
  * @param queuedShare the share of the time in which records were queueing, as a moving average
- * @param average of the saturated seconds, because single ones differ by a factor of three
+ * @param average the moving average of the saturated seconds, because single seconds differ by a
+ *     factor of three
  * @param nanos the saturated time minus the other time, kept between 0 and 30 s
  * @param isLasting whether that time has reached 30 s, and has not fallen below half since
  */
@@ -27,7 +29,10 @@ record Saturation(
    */
   private static final double SATURATED_SHARE = 0.5;
 
-  /** Below this rate, a queue comes from a stall or from new logs, and not from the records. */
+  /**
+   * Below this many bytes a second, queueing is caused by a stall or by the creation of logs, not
+   * by the volume of records.
+   */
   private static final long MIN_SATURATED_BYTES = 1 << 20;
 
   private static final long SHARE_NANOS = TimeUnit.SECONDS.toNanos(4);

@@ -102,8 +102,8 @@ public final class DirectoryBucket implements Bucket {
   }
 
   /**
-   * Nobody reads an object of the relay before its upload has ended. Without staging, the relay's
-   * own listings also find the file that a crash leaves.
+   * Writes an object of the relay without a staging file. That is safe because nobody reads the
+   * object before its upload has ended, and the relay's own listings then find what a crash leaves.
    */
   private void putInPlace(Path target, ObjectContent content) throws IOException {
     requireMounted();
@@ -177,7 +177,8 @@ public final class DirectoryBucket implements Bucket {
     } catch (NoSuchFileException e) {
       requireMounted();
       // An empty root may be an unmounted disk, so it does not prove that the object is missing.
-      // The relay writes without a claim, and so also into a bare mount point.
+      // The relay's directory does not count, because the relay writes even into a bare mount
+      // point.
       throw children(root).stream().allMatch(relayDirectory()::equals)
           ? new StoreException(
               StoreException.Kind.FAILED,

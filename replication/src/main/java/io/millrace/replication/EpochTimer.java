@@ -24,7 +24,7 @@ final class EpochTimer {
     return hasLasted(state.leaderEpoch(), 1);
   }
 
-  /** Lets the time count from the next call. */
+  /** Restarts the timer at the next call of {@code hasLasted}. */
   void restart() {
     epoch = Integer.MIN_VALUE;
   }

@@ -32,7 +32,8 @@ final class ExpiringLogs {
   private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * Each takes two flushes, and changes of roles wait meanwhile. A recovery can cause thousands.
+   * Cancelling an expiry takes two flushes, during which role changes wait. A recovery can cause
+   * thousands of cancellations.
    */
   private static final int MAX_CANCELLATIONS_PER_REVIEW = 50;
 
@@ -41,7 +42,7 @@ final class ExpiringLogs {
   private final ReplicaStates states;
   private long nextReviewNanos;
 
-  /** Lets a review begin after the logs that have failed, or they could keep all others waiting. */
+  /** Rotates the order of cancellations, so that those that keep failing do not block the rest. */
   private int failedCancellations;
 
   ExpiringLogs(ReplicaContext context, LogManager logs, ReplicaStates states) {
@@ -62,7 +63,7 @@ final class ExpiringLogs {
         log, topic == null ? LogConfig.DEFAULT : context.topicConfigs().logConfig(topic.name()));
   }
 
-  /** Call it regularly. */
+  /** Erases the expired logs, and cancels the expiry of logs that may be needed. Call regularly. */
   void review(MetadataImage image) {
     long now = context.clock().monotonicNanos();
     // Only a confirmed broker erases logs. Outdated metadata may lack an unclean election that has
@@ -83,7 +84,7 @@ final class ExpiringLogs {
       } else if (image.topics().isPurged(expiry.topicId())) {
         expired.add(log);
       } else if (state == null || !state.hasLeader()) {
-        // Only the next election, also that of an undelete, can show that records are lost.
+        // Only the next election, or the one after an undelete, can show that records are lost.
         LOG.debug("a log stays while its partition has no leader path={}", log.path());
       } else if (isDue(log, expiry)) {
         expired.add(log);
@@ -105,9 +106,9 @@ final class ExpiringLogs {
   }
 
   /**
-   * A copy also goes once the partition has deleted all its offsets. Its later records must outlast
-   * a smaller deletion, because an unnoticed restore may have made them the last copy. A log whose
-   * last record is not known may continue after its noted end.
+   * Whether the log has expired, or the partition's start has passed the log's end. Passing only a
+   * part is not enough, because after an unnoticed restore the rest may be the last copy. A log
+   * whose last record is unknown expires only by time, because it may go beyond its noted end.
    */
   private boolean isDue(SetAsideLog log, Expiry expiry) {
     ReplicatedPartition replica = states.partition(expiry.topicId(), log.id().partition());

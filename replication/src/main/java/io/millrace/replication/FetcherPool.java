@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fetchers of this broker: for each leader that it follows, separate ones for each purpose.
- * Those that copy replicas that are far behind get much more with each fetch, and would otherwise
+ * Fetchers for replicas that are far behind get much more with each fetch, and would otherwise
  * delay the records that producers are waiting for. So would the slow rounds of the relay.
  *
- * <p>A leader has up to {@code num.replica.fetchers} fetchers to follow, and as many to catch up.
- * Moves have a pace, which more fetchers would only have to share.
+ * <p>For each leader, up to {@code num.replica.fetchers} fetchers follow, and as many catch up.
+ * Moves are paced, so more fetchers would not make them faster.
  */
 @ConfinedTo("the registry's loop")
 final class FetcherPool {

@@ -372,8 +372,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /**
-   * A leader asks its replicas before it skips lost records. A log that returns after a move or a
-   * restore was not asked, so it must not simply take the leader's start.
+   * Whether the leader may have skipped lost records that this log still has. A leader checks its
+   * replicas before it skips any, but not a log that returns later after a move or a restore.
    */
   private boolean hasSkippedRecords(FetchedData data) {
     return beingFilled
@@ -754,7 +754,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       return false;
     }
     // A leader calls a log outdated only after it has found that log's last epoch in its own log,
-    // so it has had these records.
+    // so the leader once had these records.
     boolean leaderHasRecords = isOnlyOutdated && log.latestEpoch() <= leaderEpoch;
     boolean wereSkipped = ErasureGate.mayHaveBeenSkipped(log, leadersLogStart, state);
     if ((wereSkipped || !leaderHasRecords) && !mayRemoveFrom(wereSkipped ? 0 : leadersLogStart)) {

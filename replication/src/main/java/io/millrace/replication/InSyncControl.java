@@ -210,7 +210,10 @@ final class InSyncControl {
         || !SlowReplicaRule.isEnough(membersWithoutShortage().size(), leader.minInSync());
   }
 
-  /** Whether a move keeps this replica, and waits for no other. */
+  /**
+   * Whether this replica is a target of a move, was a replica before the move, and is the only
+   * target still missing from the ISR.
+   */
   private boolean isLastToJoinMove(int replica) {
     PartitionImage state =
         context.image().get().topics().partition(log.id().topicId(), log.id().partition());

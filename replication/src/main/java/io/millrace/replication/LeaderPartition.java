@@ -658,8 +658,9 @@ final class LeaderPartition implements PartitionRole {
   }
 
   /**
-   * A log that an unclean election has given up has a high watermark beyond this epoch's start. If
-   * the quorum is lost, only a stored high watermark shows that this epoch is no dead end.
+   * The offset up to which writes may be acknowledged. After a loss, it stays at this epoch's start
+   * until a later high watermark is on the disk. Otherwise a recovery of the quorum could prefer a
+   * log that the unclean election gave up, whose high watermark is beyond that start.
    */
   private long acknowledgeableEnd() {
     long highWatermark = log.highWatermark();

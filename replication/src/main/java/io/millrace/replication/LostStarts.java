@@ -66,7 +66,10 @@ final class LostStarts {
     return step;
   }
 
-  /** The next round repeats a report or a deletion that fails. */
+  /**
+   * Reports the loss to the controller, and skips the lost records once the metadata show the loss.
+   * If either step fails, the next round repeats it.
+   */
   private void skipOnceNoted(ReplicatedPartition partition, PartitionImage state, long end) {
     if (state.leaderEpoch() > 0 && state.loss().lastUncleanEpoch() == state.leaderEpoch()) {
       skip(partition, end);
@@ -150,8 +153,8 @@ final class LostStarts {
   }
 
   /**
-   * A rebuild from a leader that lacks the same records could never end. Such a leader confirms
-   * nothing, so it is asked again after another turn.
+   * Takes this follower out of service for a rebuild if the leader is intact. A rebuild from a
+   * leader that lacks the same records could never end; such a leader is asked again later.
    */
   private void rebuildIfLeaderIsIntact(ReplicatedPartition partition, PartitionImage state) {
     TopicPartitionId id = partition.id();

@@ -99,7 +99,10 @@ final class MovedLogs {
     }
   }
 
-  /** In two histories, the same leader epoch can stand for different records. Any thread. */
+  /**
+   * Keeps the logs while the metadata may have gone back in time, because the same leader epoch can
+   * then stand for different records. Any thread.
+   */
   void keepWhile(BooleanSupplier isHistoryInDoubt) {
     this.isHistoryInDoubt = isHistoryInDoubt;
   }
@@ -189,7 +192,8 @@ final class MovedLogs {
   }
 
   /**
-   * A leader often moves away with a few uncommitted records, which must not keep its whole log.
+   * Sets aside only the records that the leader lacks, so that the log can be erased. A former
+   * leader often has a few uncommitted records, which are no reason to keep its whole log.
    */
   private CompletableFuture<Verdict> setAsideRest(
       Moved moved, PartitionLog log, CommonPrefix common, PartitionImage state) {

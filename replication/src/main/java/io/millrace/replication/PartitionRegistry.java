@@ -139,8 +139,8 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   /**
-   * Keeps the logs of moved replicas while another node has seen revisions that the quorum lacks. A
-   * crash can have kept this broker from storing such a revision too.
+   * Keeps the logs of moved replicas while another node has seen revisions that the quorum lacks.
+   * This broker may have acted on such a revision too, and crashed before storing it.
    */
   @Internal
   public void keepMovedLogsWhile(BooleanSupplier isAnyNodeDiverged) {

@@ -141,8 +141,9 @@ final class ReplicaRepairs {
   }
 
   /**
-   * A rebuild ends by comparing the epochs of the former segments with the new ones. An epoch that
-   * the partition has not reached can be used again meanwhile, so such a log is set aside at once.
+   * Starts a rebuild, which ends by comparing the epochs of the former and the new segments. A log
+   * with an epoch that the partition has not reached is set aside instead, because that epoch could
+   * be reused for other records meanwhile.
    */
   private PartitionLog rebuild(Damaged damaged, PartitionImage state) {
     TopicPartitionId id = damaged.id();
@@ -158,7 +159,7 @@ final class ReplicaRepairs {
 
   private @Nullable PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     if (logs.isUnnamed(damaged.id()) && !state.loss().accepted()) {
-      return null; // A repair by hand loses nothing, so a topic's config is not enough.
+      return null; // Wait for an operator, who can restore the topic id without any loss.
     }
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
     if (log == null) {

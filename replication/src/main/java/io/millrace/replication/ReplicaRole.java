@@ -421,7 +421,7 @@ final class ReplicaRole {
    */
   private boolean beginsToCatchUp(PartitionImage state) {
     PartitionImage before = lastWithLeader;
-    // In the same epoch, the role continues in another log directory.
+    // Within the same epoch, the role does not begin; it only continues in another log directory.
     return state.hasLeader()
         && !state.isElectable(context.nodeId())
         && (before == null || before.leaderEpoch() != state.leaderEpoch());

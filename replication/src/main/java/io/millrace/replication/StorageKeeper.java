@@ -119,7 +119,8 @@ public final class StorageKeeper {
     if (!now.equals(self.storage())) {
       tell(epoch, now);
     }
-    // Replicas can come and go faster than the reports, so an exact match may never come.
+    // Wait only until the metadata include all failures. Offline replicas can change faster than
+    // they are reported, so the metadata may never match exactly.
     if (now.failedDirectories() > 0 && showsAllFailures(self.storage(), now)) {
       openWhatHasRoom();
     }

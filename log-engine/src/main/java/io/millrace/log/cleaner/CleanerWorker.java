@@ -47,8 +47,8 @@ final class CleanerWorker {
   private static final long RETRY_MS = 600_000;
 
   /**
-   * The shorter pause on a disk that needs the space, where other logs may soon make room for a
-   * cleaning.
+   * The pause before a retry if the disk needs the space. It is shorter because other logs may soon
+   * free enough room for this cleaning.
    */
   private static final long URGENT_RETRY_MS = 30_000;
 

@@ -99,7 +99,8 @@ final class Checkpointer {
   }
 
   /**
-   * Lets a log give its own entries from now on.
+   * Drops the stored entry of a log that enters service. Later checkpoints take the entry from the
+   * log itself.
    *
    * @param enlist adds the log to those that are gathered. No checkpoint is gathered meanwhile
    */

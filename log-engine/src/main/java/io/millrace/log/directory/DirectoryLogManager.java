@@ -206,7 +206,7 @@ public final class DirectoryLogManager implements LogManager {
     return manager;
   }
 
-  /** A log that is missing may have got another directory, another name, or both. */
+  /** Forgets the refused logs that have turned up in another directory or under another name. */
   private void forgetMovedLogs(boolean areInUse) {
     Map<Key, Long> ends = new HashMap<>();
     logs().forEach(log -> ends.merge(Key.of(log.id()), log.credibleEndOffset(), Math::max));
@@ -225,7 +225,8 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   /**
-   * An old checkpoint has the name that a topic had before it was undeleted under another.
+   * Whether a missing log is open under another topic name. An old checkpoint still has the former
+   * name of a topic that was undeleted under a new one.
    *
    * @param ends of all open logs
    */
@@ -425,7 +426,7 @@ public final class DirectoryLogManager implements LogManager {
   /** A placeholder is never opened, because its offsets are made up. */
   private LogStorageException refusePlaceholder(
       DirectoryRuntime runtime, SetAsideDirectory placeholder, TopicPartitionId id) {
-    // Its note has the topic's former name, unless the note is lost.
+    // The placeholder's note has the topic's former name, unless the note is lost.
     TopicPartitionId stored = runtime.catalog().isUnreadable(id) ? id : placeholder.id();
     if (runtime.catalog().isUnreadable(stored) && runtime.catalog().mayHaveUnnamedLog(stored)) {
       return refuseUnreadable(runtime, id, stored);
@@ -459,7 +460,10 @@ public final class DirectoryLogManager implements LogManager {
     }
   }
 
-  /** A set-aside log that kept the id of a replica in service could never be undeleted. */
+  /**
+   * Gives new topic ids to the set-aside logs that have the id of a replica in service. They could
+   * never be undeleted otherwise.
+   */
   private void supersedeClosedTwins(TopicPartitionId id) {
     for (Served served : directories) {
       if (served.runtime().isOnline()) {

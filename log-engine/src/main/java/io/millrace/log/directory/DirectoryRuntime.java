@@ -492,8 +492,8 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   public void checkpointSoon(Runnable then) {
     awaitingCheckpoint.add(then);
     if (awaitingCheckpoint.size() == 1) {
-      // A checkpoint lists every log. All that ask while the flush loop finishes its earlier work
-      // share the next one, or thousands of checkpoints could queue up there.
+      // A checkpoint lists every log, so all callers that ask while the flush loop is busy share
+      // one. Otherwise thousands of checkpoints could queue up on that loop.
       disk.run(() -> appendLoop.schedule(this::writeAwaitedCheckpoint, 0));
     }
   }

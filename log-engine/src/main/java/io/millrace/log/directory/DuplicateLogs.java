@@ -84,7 +84,8 @@ final class DuplicateLogs {
 
   /**
    * Whether another directory has a log, open or set aside, that may be the refused log after a
-   * move. A log that ends too early for that is superseded, so that it cannot stand in.
+   * move. A log that ends before the refused log's recovery point is superseded, so that it cannot
+   * replace that log.
    *
    * @param isInUse whether replicas may already be using the open logs
    */
@@ -107,8 +108,8 @@ final class DuplicateLogs {
   }
 
   /**
-   * Compares a log that is about to be set aside with its twin in a directory, if that has been set
-   * aside already. Supersedes the twin if the log is ahead.
+   * Compares a log that is about to be set aside with its twin, a set-aside log with the same id in
+   * the given directory. Supersedes the twin if the log is ahead.
    *
    * @return whether the twin stays, so that the log must be superseded
    */

@@ -44,7 +44,8 @@ final class FormerSegmentsReview {
   private record Unmatched(String directory, List<Run> runs) {}
 
   /**
-   * @param trustedEnd before damage, the last batch may have a damaged offset and does not count
+   * @param trustedEnd like {@code end}, but without the last batch if damage follows it, because
+   *     that batch's offset may be damaged too
    * @param isWhole false if damage may hide further batches
    */
   private record LastBatch(long end, long trustedEnd, int epoch, boolean isWhole) {}
@@ -184,7 +185,10 @@ final class FormerSegmentsReview {
     return file.compareTo(SegmentFiles.name(run.start(), "")) < 0;
   }
 
-  /** Moves the newest run to a directory of its own. After a crash, both are reviewed again. */
+  /**
+   * Moves the newest run to a directory of its own. After a crash, both directories are reviewed
+   * again.
+   */
   private String takeOut(String former, Run run) throws IOException {
     String own = new FormerSegments(storage, log.directory()).createDirectory();
     List<String> files = storage.list(former);

@@ -168,17 +168,17 @@ final class LogCatalog {
     unreadable.addAll(names);
   }
 
-  /** The names that the start could not make sense of, and that no log has taken since. */
+  /** The directory names that were unreadable at the start, and that no log has taken since. */
   List<String> unreadableNames() {
     return unreadable.stream().filter(name -> !logs.containsKey(name)).toList();
   }
 
-  /** Whether the start could not tell what is at the path of a log, and it is still there. */
+  /** Whether the files at this log's path were unreadable at the start, and are still there. */
   boolean isUnreadable(TopicPartitionId id) {
     return unreadable.contains(id.directoryName());
   }
 
-  /** Whether the path of a log has a log's files without a readable topic id. */
+  /** Whether this log's path holds log files without a readable topic id. */
   boolean hasUnnamedLog(TopicPartitionId id) {
     return isUnnamed(id.directoryName(), /* ifUnknown= */ false);
   }

@@ -29,8 +29,8 @@ final class ReadQueue {
   private static final int MAX_INTERVAL_IN_READS = 4;
 
   /**
-   * The longest interval between two reads. Without this limit, a read that hung with the disk
-   * would make all consumers wait three times as long again.
+   * The longest interval between two reads. Without this limit, one read that hung on a stalled
+   * disk would delay all consumers by three times the length of the stall.
    */
   private static final double MAX_INTERVAL_NANOS = 1e9;
 

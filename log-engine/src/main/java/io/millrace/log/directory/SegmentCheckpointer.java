@@ -29,12 +29,15 @@ final class SegmentCheckpointer {
 
   private static final int BACKLOG_STEP_BYTES = 16 << 10;
 
-  /** What a start may have to scan in all logs together, once the checkpoints have caught up. */
+  /**
+   * How many bytes of all logs together a start after a crash may have to scan. Above this, rounds
+   * take more logs.
+   */
   private static final long MAX_TOTAL_BACKLOG_BYTES = 32 << 20;
 
   /**
-   * A round takes enough logs for every log to get its turn within this many rounds, or two
-   * minutes.
+   * A round that catches up may take enough logs to reach every log within this many rounds, which
+   * is two minutes.
    */
   private static final int ROUNDS_FOR_ALL_LOGS = 24;
 

@@ -81,7 +81,10 @@ public record LeaderEpochs(List<Start> starts) {
     return new LeaderEpochs(next);
   }
 
-  /** These epochs, preceded by an earlier record. Unchanged if its epoch does not fit. */
+  /**
+   * These epochs with an earlier record's epoch in front; unchanged if that epoch is newer than the
+   * first one here.
+   */
   @Internal
   public LeaderEpochs after(Start earlier) {
     if (!starts.isEmpty() && starts.get(0).epoch() < earlier.epoch()) {

@@ -82,7 +82,10 @@ final class DiskTimer {
     return flushes;
   }
 
-  /** Gives later flushes more time if the disk is busy at a rate that shows no fault. */
+  /**
+   * Allows later flushes more time before they count as slow, if the disk is busy and its
+   * throughput is healthy.
+   */
   void adaptTo(DiskThroughput second) {
     long bytes = second.bytes() + second.otherBytes();
     boolean isSound = bytes * NANOS_PER_BYTE >= TimeUnit.SECONDS.toNanos(1);

@@ -36,7 +36,7 @@ public final class WriteBehind {
   private static final int LARGE_BYTES = 1 << 20;
 
   /**
-   * Beside a reader of the disk, segments are flushed in pieces of this size. Commits would
+   * While paced reads use the disk, segments are flushed in pieces of this size. Commits would
    * otherwise queue behind several MiB whenever the journal is emptied.
    */
   private static final int PIECE_BYTES = 256 << 10;
@@ -135,8 +135,8 @@ public final class WriteBehind {
   }
 
   /**
-   * Whether enough has been journaled to flush a piece beside a reader. Other bytes do not count,
-   * because they are about to get a flush of their own.
+   * Whether paced reads use the disk, and enough bytes have been journaled to flush a piece. Bytes
+   * that were not journaled do not count, because they are about to be flushed anyway.
    */
   private boolean hasPiece(SegmentedLog log, int bytes) {
     return pendingBytes(log) - log.unflushedBytes() >= bytes && hasReader.getAsBoolean();
@@ -182,7 +182,7 @@ public final class WriteBehind {
     try {
       file.force();
     } catch (TooManyOpenFilesException e) {
-      // No flush was attempted, and the piece goes with the next one.
+      // No flush was attempted. The flush of the next piece includes these bytes.
     } catch (IOException e) {
       appendLoop.tryExecute(
           () -> {

@@ -237,7 +237,7 @@ final class LogAppender {
       boolean followsGap = batch.baseOffset() > state.nextOffset;
       stage(chunk, chunk.copy(source, batch.position(), batch.sizeInBytes()), now);
       if (followsGap && !state.config.compaction().enabled()) {
-        // The topic was once compacted. Without this note, a recovery takes the gap for damage.
+        // The topic was once compacted. Record that, or a recovery would take the gap for damage.
         state.followCompaction(0, batch.baseOffset());
       }
     }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogCleaning {
 
-  /** Internal topics are written during a shortage, and must not get a segment for each commit. */
+  /**
+   * The smallest active segment that is rolled to free space. Internal topics are still written on
+   * a disk that is short of space, and must not get a new segment for each commit.
+   */
   private static final long MIN_BYTES_TO_FREE = 256 << 10;
 
   private final SegmentedLog log;

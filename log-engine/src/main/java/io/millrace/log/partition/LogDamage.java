@@ -25,7 +25,10 @@ public record LogDamage(long offset, String what) {
           + FILE
           + "' beside it; or give up the records up to the end of the damaged segment with ";
 
-  /** For a log that stays in service, while the end of the damaged segment is unknown. */
+  /**
+   * The advice to the operator if the log stays in service and the end of the damaged segment is
+   * unknown.
+   */
   static final String REMEDY = CHOICES + "'millrace topics truncate'";
 
   /** As {@link #REMEDY}, with the whole command. */

@@ -10,16 +10,17 @@ import java.util.List;
 
 /**
  * Bounds the sum of what the logs of a directory keep on the heap: the indexes and aborted
- * transactions of their active segments. Each has a limit for one log, but that is too much for
- * thousands of logs.
+ * transactions of their active segments. Both are limited per log, but those limits add up to too
+ * much for thousands of logs.
  *
- * <p>The sum is taken every few seconds, so appends count nothing. The largest parts shrink first.
+ * <p>The sum is computed every few seconds, so appends need no accounting. The largest parts shrink
+ * first.
  */
 @Internal
 @ConfinedTo("the append loop")
 public final class LogHeap {
 
-  /** A sealed segment takes 1 KB itself, so sealing a smaller one would save little. */
+  /** A segment is sealed only if that frees more heap than this, since a sealed one takes 1 KB. */
   private static final int MIN_SEALED_BYTES = 2048;
 
   /** An index of at most this size is not thinned out. */
@@ -42,7 +43,7 @@ public final class LogHeap {
    * Shrinks parts until the sum fits, or only small ones are left. Also frees what the logs
    * remember of past loads and refusals.
    *
-   * @return the sum before that
+   * @return the heap bytes in use before the shrinking
    */
   public static long limit(Collection<SegmentedLog> logs, long maxBytes) {
     LogHeap heap = new LogHeap();

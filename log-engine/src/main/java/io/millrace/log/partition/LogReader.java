@@ -39,8 +39,8 @@ final class LogReader {
   private final LongConsumer suspects;
 
   /**
-   * The last batch that did not fit into a read. Each fetch asks for it again, until the partition
-   * is the first of a response.
+   * The last batch that exceeded a read's limit. Every fetch asks for that batch again until this
+   * partition comes first in a response, where the limit does not apply.
    */
   private volatile @Nullable LargeBatch largeBatch;
 

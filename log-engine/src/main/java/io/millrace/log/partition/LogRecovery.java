@@ -133,7 +133,10 @@ public final class LogRecovery {
   private OffsetsCheckpoint.Entry checkpoint;
   private final long nowMs;
 
-  /** Without an entry, nothing tells where the log began, and its first segment is believed. */
+  /**
+   * Whether the checkpoint has an entry for this log. If not, the log is assumed to begin with its
+   * first segment.
+   */
   private final boolean hasEntry;
 
   private final List<Segment> segments = new ArrayList<>();
@@ -223,7 +226,7 @@ public final class LogRecovery {
     return this;
   }
 
-  /** Lets the caller keep what looks like an incomplete write. */
+  /** Sets a listener that can save what looks like an incomplete write before it is removed. */
   @Internal
   public LogRecovery with(BeforeRemoval listener) {
     beforeRemoval = listener;
@@ -331,7 +334,7 @@ public final class LogRecovery {
     } else {
       addEarlierEpochs(logStart, logEnd);
     }
-    // An empty log keeps the epoch of its last record, unless it has skipped to its start.
+    // An empty log keeps the epoch of its last record, unless it was emptied and restarted here.
     boolean endsWithRemovedRecord =
         logStart == logEnd && StartMark.highestUpTo(logStart, names) < logStart;
     epochs = epochs.truncatedTo(logEnd).startingAt(endsWithRemovedRecord ? logEnd - 1 : logStart);
@@ -453,9 +456,10 @@ public final class LogRecovery {
   }
 
   /**
-   * Replaces lost leading segments with an empty one. The first segment begins later only after the
-   * checkpoint or a {@link StartMark} has the new start, so any others were lost. If the log began
-   * later instead, it would tell the other replicas to delete their copies when it leads.
+   * Replaces lost leading segments with an empty one. Leading segments are deleted only after the
+   * checkpoint or a {@link StartMark} has the new log start, so any missing after that start were
+   * lost. Raising the log start instead would make the followers delete their copies once this
+   * replica leads.
    */
   private void checkStart(List<String> names, List<Long> bases) throws IOException {
     long first = bases.isEmpty() ? -1 : bases.get(0);

@@ -47,9 +47,9 @@ public final class LogState {
   volatile LeaderEpochs epochs;
 
   /**
-   * The epoch and offset of the last record, from when the log start passed it. Without them, a
-   * comparison could not tell an empty log from an outdated one. Meaningless once the log has
-   * another end.
+   * The epoch and offset of the last record, saved when the log start moved past that record.
+   * Without them, a comparison could not tell an empty log from an outdated one. Meaningless once
+   * the log end has changed.
    */
   volatile LeaderEpochs.@Nullable Start lastRemoved;
 
@@ -335,7 +335,10 @@ public final class LogState {
     }
   }
 
-  /** The content of the file of the epochs. That of an empty log begins with its last record. */
+  /**
+   * The content of the leader epoch file. For an empty log, it begins with the epoch of the last
+   * removed record.
+   */
   byte[] fileOf(LeaderEpochs current) {
     LeaderEpochs.Start last = lastRemoved;
     return (last != null && last.offset() == nextOffset - 1 ? current.after(last) : current)

@@ -119,7 +119,7 @@ final class ProducerReplay {
     table.forgetBefore(horizon);
     Replay replay =
         new Replay(table, from, cleanedTo, segments.get(segments.size() - 1).baseOffset(), nowMs);
-    // Lost oldest segments are reported by the log, and the records after them stay readable.
+    // Skip lost oldest segments. The log reports their loss, and the later records stay readable.
     long firstStored = LogRecovery.firstStoredOffset(segments);
     for (Segment segment : segments) {
       if (segment.nextOffset() > Math.max(from, firstStored)) {

@@ -520,7 +520,8 @@ public final class SegmentedLog implements PartitionLog {
   /** Stores what a cleaning has removed, before its segments are swapped in. Cleaner loop. */
   @Internal
   public void storeRemovedTombstones(Compaction cleaning) throws IOException {
-    // The cleaning relies on the marker of each transaction, and all those markers are committed.
+    // Cleaning an unfinished transaction relies on a later marker, which is below the high
+    // watermark.
     long reliesOn = cleaning.endsInTransaction() ? highWatermark() : 0;
     state.removedTombstones.raise(
         cleaning.removedTombstonesEnd(), Math.max(cleaning.mappedEnd(), reliesOn));
@@ -745,7 +746,7 @@ public final class SegmentedLog implements PartitionLog {
   public void truncateAsOutdated(long offset, String reason) {
     onDisk("truncation", () -> repair.markNow(new LogDamage(logStartOffset(), reason)));
     truncateTo(offset);
-    if (state.damage == null) { // The mark went with the last record, and only it starts a rebuild.
+    if (state.damage == null) { // Emptying the log removed the damage mark, which a rebuild needs.
       markOutdated(reason);
     } else {
       takeOutOfService(reason);

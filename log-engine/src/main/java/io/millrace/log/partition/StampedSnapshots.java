@@ -16,7 +16,10 @@ final class StampedSnapshots {
     return stamp == null ? snapshot : ProducerStateTable.withTrailer(snapshot, stamp.encode());
   }
 
-  /** A snapshot without a stamp, or one whose batch has left the log, is believed. */
+  /**
+   * Whether a snapshot belongs to these segments. True also if it has no stamp, or if the stamped
+   * batch has left the log.
+   */
   static boolean fits(byte[] snapshot, long offset, List<Segment> segments) throws IOException {
     BatchStamp stamp = BatchStamp.atEndOf(snapshot);
     if (stamp == null) {

@@ -68,7 +68,10 @@ final class SwapRecovery {
         end);
   }
 
-  /** Where the batches of a segment end; -1 if it is missing or damaged, so the sources stay. */
+  /**
+   * The offset after a segment's last batch; -1 if the segment is missing or damaged, in which case
+   * the segments that it was to replace must stay.
+   */
   private static long endOf(LogStorage storage, String directory, long base) throws IOException {
     String path = AtomicFile.join(directory, SegmentFiles.name(base, SegmentFiles.LOG));
     if (!storage.exists(path)) {

@@ -36,8 +36,8 @@ public record InterruptedCopy(LogStorage storage, String directory) {
   }
 
   /**
-   * Marks a new directory, durably. It writes in place, because a directory with only a temporary
-   * file would pass for somebody else's, and block its name.
+   * Durably marks a new directory as a copy. Writes the mark in place, because after a crash a
+   * directory with only a temporary file would look foreign, and its name could not be reused.
    */
   public void mark(byte[] content) throws IOException {
     try (LogFile file = storage.open(AtomicFile.join(directory, MARK_FILE), true)) {
@@ -56,7 +56,7 @@ public record InterruptedCopy(LogStorage storage, String directory) {
     }
   }
 
-  /** Returns false if the copy has no records, or if only its removal can make room. */
+  /** Returns false if the copy has no records, or if the disk is too full to set it aside. */
   public boolean setAside(SetAsideLogs setAside) throws IOException {
     TopicPartitionId id = PartitionMetadata.read(storage, directory);
     List<Long> bases =

@@ -29,7 +29,8 @@ public final class LogEraser {
   private static final String DELETED_SUFFIX = "-delete";
 
   /**
-   * Exactly {@link #deletedName}, because a similar name may be a damaged one of a set-aside log.
+   * Matches only what {@link #deletedName} returns. A similar name may be the damaged name of a
+   * set-aside log.
    */
   private static final Pattern DELETED_NAME = Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
 
@@ -37,8 +38,9 @@ public final class LogEraser {
   private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
 
   /**
-   * The former names of the erased logs that still have a directory, by that directory. It is named
-   * after the topic's id, so it also concerns a topic that was undeleted under another name.
+   * The former names of the erased logs that still have a directory, by that directory. The
+   * directory is named after the topic id, so an entry also applies to a topic that was undeleted
+   * under another name.
    */
   private final ConcurrentHashMap<String, List<String>> erased = new ConcurrentHashMap<>();
 
@@ -185,8 +187,8 @@ public final class LogEraser {
   }
 
   /**
-   * Call before a log gets a new topic id. While a checkpoint names the log under its former id, a
-   * start would take it for a lost log. So it leaves the same empty directory as an erased log.
+   * Leaves the same empty directory as an erased log; call it before a log gets a new topic id.
+   * Otherwise a start would report the log as lost while a checkpoint still has its former id.
    */
   public void markAsGone(TopicPartitionId id) throws IOException {
     storage.createDirectory(deletedName(id));

@@ -123,7 +123,7 @@ public record SetAsideDirectory(String directory, SetAsideNote note) {
     if (note != null && note.known().id().topicId().toString().equals(stray.group(1))) {
       return new SetAsideDirectory(directory, note);
     }
-    // In any other name, the id may be that of a log which needed the place.
+    // Without KEEPS_ID, the id in the name may be that of the log that displaced these files.
     boolean keepsId = KEEPS_ID.equals(stray.group(3));
     // A log that keeps its id counts without records too, because they may all be uploaded.
     // The name shows that the directory is ours, so no other file in it may hide the log.

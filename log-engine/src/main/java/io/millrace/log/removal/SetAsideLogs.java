@@ -57,7 +57,7 @@ public final class SetAsideLogs {
   private static final class Entry {
     final SetAsideDirectory log;
 
-    /** Completes when the last readers have had their time. */
+    /** Completes when the log's files are closed. */
     final CompletableFuture<Void> closed;
 
     /** Measured at the first listing. */
@@ -98,7 +98,7 @@ public final class SetAsideLogs {
     this.openedMs = clock.wallMillis();
   }
 
-  /** Adds those that a start finds in the directory. */
+  /** Adds the set-aside logs among the directory names that a start has found. */
   public void findAmong(List<String> names) {
     for (String name : names) {
       try {
@@ -193,7 +193,10 @@ public final class SetAsideLogs {
     return removal -> new Salvage(storage, this, clock, id, removal, true).run();
   }
 
-  /** The batches of a log that stays until someone purges it must not expire either. */
+  /**
+   * Keeps the intact batches that a recovery of a set-aside log removes. They do not expire if that
+   * log stays until someone purges it.
+   */
   public LogRecovery.BeforeRemoval salvageOf(SetAsideDirectory log) {
     boolean expires = log.reason() == Reason.DELETED || log.note().expiry() != null;
     return removal ->
@@ -201,9 +204,9 @@ public final class SetAsideLogs {
   }
 
   /**
-   * Stands in for a deleted topic's log that may be in a directory without a readable id. The
-   * placeholder lacks the record that its name promises, so an undelete finds a damaged log instead
-   * of starting at offset 0.
+   * Creates a placeholder for a deleted topic's log that may be in a directory without a readable
+   * id. The placeholder is empty although its name claims one flushed record, so an undelete finds
+   * a damaged log instead of starting at offset 0.
    */
   public void addPlaceholder(TopicPartitionId id) {
     var note = new SetAsideNote(id.topicId(), placeholderEntry(id), 0, clock.wallMillis());
@@ -245,7 +248,7 @@ public final class SetAsideLogs {
     }
   }
 
-  /** The metadata has the name of a deleted topic too, so its note is not worth a flush. */
+  /** Writes the note without a flush, because the metadata have a deleted topic's name too. */
   private void writeIfPossible(SetAsideNote note, String directory) throws IOException {
     try {
       note.write(storage, directory, false);
@@ -282,7 +285,8 @@ public final class SetAsideLogs {
     if (log.reason() == Reason.SUPERSEDED) {
       // Before the rename: after a crash, the directory must not pass for a log of the former id.
       PartitionMetadata.replace(storage, log.directory(), id.topicId());
-      // The note may only say that the log disagrees with its former leader. Reads find any damage.
+      // The damage mark may only mean that the log differs from its former leader's. Reads will
+      // find any real damage again.
       LogDamage.forget(storage, log.directory());
       storage.delete(AtomicFile.join(log.directory(), InterruptedCopy.MARK_FILE));
     }
@@ -298,7 +302,7 @@ public final class SetAsideLogs {
   /** Like {@link #giveNewId}, but a failure takes the directory offline. */
   public void supersede(TopicPartitionId id, @Nullable Expiry expiry) {
     try {
-      // A full disk may have had no checkpoint since the log gave up its name.
+      // On a full disk, the checkpoint may still list the log as in service, so it would look lost.
       boolean mayLookLost = get(id) != null && !storage.exists(id.directoryName());
       if (mayLookLost) {
         eraser.markAsGone(id);
@@ -314,8 +318,8 @@ public final class SetAsideLogs {
   }
 
   /**
-   * Gives a set-aside log a new topic id, if the log is here. A superseded log needs another one
-   * too, if its id was undeleted without it, as when a restored disk brings the log back.
+   * Gives a set-aside log a new topic id, if the log is here. Even a superseded log needs one if
+   * its topic was undeleted while the log was absent, for example before a disk was restored.
    */
   public void giveNewId(TopicPartitionId id, @Nullable Expiry expiry) throws IOException {
     Entry entry = entries.get(SetAsideDirectory.Key.of(id));
@@ -526,7 +530,7 @@ public final class SetAsideLogs {
 
   /**
    * As {@link #erasePurged}, for logs without a recorded purge. Their directories are renamed
-   * first, or after a crash nothing would say that the remains can go.
+   * first, so that a start after a crash knows to remove the remaining files.
    */
   public synchronized void erase(BiPredicate<Uuid, Integer> obsolete) {
     Map<Entry, String> renamed = new LinkedHashMap<>();

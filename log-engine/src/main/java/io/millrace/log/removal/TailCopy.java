@@ -155,8 +155,9 @@ public final class TailCopy {
   }
 
   /**
-   * The rest of the copy may take half of the space above the reserve. The tail of an ordinary
-   * failover may also use the reserve, or a short disk would cost the replica its whole log.
+   * Checks that the rest of the copy needs at most half of the space above the reserve. A small
+   * tail, as after an ordinary failover, may use the reserve too; otherwise the replica would have
+   * to give up its whole log on a nearly full disk.
    */
   private void requireRoom(long from) throws IOException {
     long estimate =

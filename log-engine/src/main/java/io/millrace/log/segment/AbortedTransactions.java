@@ -27,15 +27,16 @@ import org.slf4j.LoggerFactory;
  * loss of both files.
  *
  * <p>A third file has that checksum and the {@link BatchStamp} of the segment's last batch, to
- * notice a list from other bytes. That file is not flushed, and earlier releases do not update it.
- * If it tells nothing, the first and the last listed marker must be in the segment.
+ * detect a list that was written for other contents of the segment. That file is not flushed, and
+ * earlier releases do not update it. If it is missing or out of date, the first and the last listed
+ * marker must be in the segment.
  *
- * <p>Any thread reads. The append loop changes them, and the flush loop the file.
+ * <p>Any thread reads. The append loop changes the list, and the flush loop writes the files.
  */
 public final class AbortedTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(AbortedTransactions.class);
 
-  /** About 30 KB of the heap, and 140 KB in each checkpoint. */
+  /** This many transactions take about 30 KB of the heap, and 140 KB in each checkpoint. */
   private static final int MAX_IN_ACTIVE_SEGMENT = 4096;
 
   private final LogStorage storage;
@@ -220,7 +221,7 @@ public final class AbortedTransactions {
     return index != null && index.size() >= MAX_IN_ACTIVE_SEGMENT;
   }
 
-  /** The heap that they take until the segment is sealed. */
+  /** The heap that the list takes until the segment is sealed. */
   int heapBytes() {
     AbortedIndex index = live;
     return index == null ? 0 : index.heapBytes();

@@ -58,7 +58,7 @@ public final class BatchScanner {
         ByteBuffer.allocate((int) Math.max(0, Math.min(windowBytes, limit - position))).limit(0);
   }
 
-  /** Like {@link #step}, but false both at the end and at damage. Only for older programs. */
+  /** Like {@link #step}, but false both at the end and at damage. Kept for compatibility. */
   public boolean next() throws IOException {
     return step() == Step.BATCH;
   }

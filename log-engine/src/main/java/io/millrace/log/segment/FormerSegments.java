@@ -54,7 +54,7 @@ public final class FormerSegments {
     return path;
   }
 
-  /** Whether the log has any. Its own segments say nothing about their records. */
+  /** Whether the log has former segments. They may hold records that its current segments lack. */
   @Internal
   public boolean exist() throws IOException {
     return !directories().isEmpty();

@@ -441,7 +441,7 @@ public final class Segment {
       BatchScanner batch = offset > baseOffset ? batchAt(offset - 1) : null;
       return batch != null && batch.lastOffset() == offset - 1 ? BatchStamp.of(batch) : null;
     } catch (IOException e) {
-      return null; // a read of the batch reports it
+      return null; // a read of the batch will report the failure
     }
   }
 
@@ -458,7 +458,7 @@ public final class Segment {
     } catch (TooManyOpenFilesException e) {
       throw e;
     } catch (IOException e) {
-      return false; // a read of the batch reports it
+      return false; // a read of the batch will report the failure
     }
   }
 

@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
  * the producers at its end. A start after a crash scans only the rest. A log has at most one
  * checkpoint.
  *
- * <p>A checkpoint saves work, and proves nothing. It is used only if the segment has a batch with
- * the same last offset and leader epoch at the same position, because two logs that agree there
- * also agree before. The {@link BatchStamp} of its snapshot tells the partitions of a topic apart.
+ * <p>A checkpoint only saves work, and is never trusted unchecked. It is used only if the segment
+ * has a batch with the same last offset and leader epoch at the same position, because two logs
+ * that agree there also agree before. The {@link BatchStamp} of its snapshot tells the partitions
+ * of a topic apart.
  *
  * <pre>
  *   version, 0 : int16 | topic id : 2 int64 | base offset : int64

@@ -82,8 +82,8 @@ final class SegmentIndex {
   }
 
   /**
-   * Drops entries of the last region, so that the others are about a distance apart. A read there
-   * then scans that far. Only for the writer.
+   * Drops entries of the last region, so that the others are about {@code distanceBytes} apart. A
+   * read there then scans that far. Only for the writer.
    */
   void thinOut(int distanceBytes) {
     SparseIndex entries = outline;
@@ -124,7 +124,8 @@ final class SegmentIndex {
   }
 
   /**
-   * The first indexed batch after a position that is where the index says; null if there is none.
+   * The first entry after a position whose batch really begins where the entry says; null if there
+   * is none.
    */
   @Nullable Entry after(long position, LogFile records) {
     SparseIndex entries = outline;

@@ -45,7 +45,7 @@ public final class SegmentLoader {
     @Nullable String visit(BatchScanner batch) throws IOException;
   }
 
-  /** Learns that the rest of a segment is about to be cut off. */
+  /** Called before the rest of a segment is cut off. */
   @Internal
   @FunctionalInterface
   public interface BeforeCut {
@@ -424,8 +424,8 @@ public final class SegmentLoader {
     }
 
     /**
-     * Walks as far as batches are good; returns what is wrong with the next. The result counts only
-     * if {@link #end} is short of the limit.
+     * Scans up to the first invalid batch, and returns what is wrong with that batch. The result is
+     * meaningful only if {@link #end} is before the scanner's limit.
      *
      * @param writtenMs replaces a damaged timestamp before {@code verifyFrom}
      */

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 
 /**
- * Reads the free space of a disk, and keeps files that only save time from taking the last of it.
+ * Reads the free space of a disk, and keeps optional files, which only save time, from using up
+ * that space.
  */
 @Internal
 public final class FreeSpace {

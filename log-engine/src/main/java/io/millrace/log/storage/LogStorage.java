@@ -119,8 +119,8 @@ public interface LogStorage {
   }
 
   /**
-   * Equal for directories that share their free space, also on other nodes. Does not ask the file
-   * system.
+   * An id that is equal for all directories that share their free space, even across nodes. Does no
+   * I/O.
    */
   @Internal
   default String fileSystemId() {

@@ -24,7 +24,7 @@ final class PageCache {
   /** Removes a mapping at once instead of at some garbage collection; null if the JDK cannot. */
   private static final @Nullable MethodHandle UNMAP = findUnmap();
 
-  /** Takes an aligned mapping and its length; null if the JDK cannot. */
+  /** Asks the kernel to load an aligned mapping of a given length; null if the JDK cannot. */
   private static final @Nullable MethodHandle WILL_NEED = findWillNeed();
 
   private PageCache() {}

@@ -144,8 +144,8 @@ public final class WriteBehindFile implements LogFile {
   }
 
   /**
-   * Writes the pending bytes, and waits for a flush loop that is still repeating some. Nothing is
-   * written after that until the next append. Append loop.
+   * Writes the pending bytes, and waits for a flush loop that is still writing some of the same
+   * bytes. Nothing is written after that until the next append. Append loop.
    */
   @Internal
   public synchronized void finishWrites() throws IOException {

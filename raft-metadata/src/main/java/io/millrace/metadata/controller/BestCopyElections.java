@@ -169,8 +169,9 @@ final class BestCopyElections {
   }
 
   /**
-   * If its topic allows unclean elections, a damaged last copy gives up records without asking. Its
-   * election counts as unclean, or a former replica would take the missing records for deleted.
+   * Whether the new leader may have dropped damaged records, as a last copy does by itself if its
+   * topic allows unclean elections. The election must then count as unclean, or a former replica
+   * would assume that the missing records were deleted.
    */
   private static boolean mayHaveDroppedDamage(
       MetadataImage image, Uuid topicId, PartitionImage elected) {
@@ -184,9 +185,9 @@ final class BestCopyElections {
   }
 
   /**
-   * Whether a comparison could not change the result. A member of the ISR beside a leader has not
-   * restarted since it was last seen to be in sync. A replica that has stopped cleanly waits for no
-   * broker that is down.
+   * Whether the election needs no comparison of logs. While the partition has a leader, a member of
+   * the ISR cannot have restarted since it was last in sync. An electable replica that stopped
+   * cleanly need not wait if all other replicas are down.
    */
   private boolean isCertain(PartitionImage before, int leader, IntPredicate canReport) {
     return (before.hasLeader() && before.isr().contains(leader))
@@ -195,7 +196,7 @@ final class BestCopyElections {
             && before.replicas().stream().noneMatch(id -> id != leader && canReport.test(id)));
   }
 
-  /** Ends a move that has only waited for its target to lead. */
+  /** Ends a move that was only waiting for one of its targets to become the leader. */
   private static PartitionImage finishMove(PartitionImage elected) {
     return Reassignments.finish(elected, id -> id == elected.leader());
   }

@@ -316,7 +316,7 @@ final class SelfBalancing {
         () -> {
           announceLeaders(copies.isEmpty() ? started : List.of());
           if (!planned.isEmpty()) {
-            forgetPlan(); // the waiting moves of a drain or a join were planned without these
+            forgetPlan(); // the plan of a drain or a join does not account for these moves
           }
         });
   }

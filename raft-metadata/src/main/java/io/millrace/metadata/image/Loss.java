@@ -33,7 +33,10 @@ public record Loss(
     return new Loss(missingDirectory, accepted, uncleanEpoch, epoch);
   }
 
-  /** Whether a loss has begun this leader epoch, or a replica has not caught up since one. */
+  /**
+   * Whether this leader epoch began with a possible loss, or some replica has not been in sync
+   * since an unclean election.
+   */
   public boolean isRecent(int leaderEpoch) {
     return uncleanEpoch > 0 || (lastUncleanEpoch > 0 && lastUncleanEpoch == leaderEpoch);
   }

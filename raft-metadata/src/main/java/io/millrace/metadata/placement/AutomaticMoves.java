@@ -329,7 +329,8 @@ public final class AutomaticMoves {
   }
 
   /**
-   * Gives automatic moves other targets, unless a replica that they drop has caught up meanwhile.
+   * Gives automatic moves other targets, unless a target that would be dropped has joined the ISR
+   * meanwhile.
    */
   @Internal
   public static List<MetadataChange> giveUp(MetadataImage image, List<Move> moves) {

@@ -54,9 +54,9 @@ public final class BestCopyRule {
   }
 
   /**
-   * A log that missed an unclean election can return long after the other replicas were in sync
-   * again. Its high watermark must not make a dead end of a log that went on after that election,
-   * whose own high watermark may be a few seconds old.
+   * Drops the high watermarks of logs that missed the last unclean election. Such a log can return
+   * much later. Its high watermark must not disqualify a log that continued after that election,
+   * whose own stored high watermark may lag by a few seconds.
    *
    * @return a mutable copy
    */

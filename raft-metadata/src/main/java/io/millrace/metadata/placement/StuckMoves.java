@@ -48,9 +48,9 @@ final class StuckMoves {
   private Map<Obstacle, Long> sinceNanos = Map.of();
 
   /**
-   * By target broker, how much larger its other replicas are on their leaders, for example before a
-   * compaction. If these bytes counted as still to be copied, a move that fits would be given up
-   * and planned again for ever.
+   * By target broker, how many bytes more its other replicas take on their leaders than on that
+   * broker, for example before a compaction. If these bytes counted as still to be copied, a move
+   * that fits would be given up and planned again for ever.
    */
   private final Map<Integer, Long> excessBytes = new HashMap<>();
 

@@ -77,7 +77,7 @@ final class Suspensions {
     return ofGoals.keySet().stream().noneMatch(condition -> condition.stops().contains(goal));
   }
 
-  /** Whether a broker may get leaderships, and replicas once it is not busy. */
+  /** Whether a broker takes part in balancing. A busy broker does, but gets no replicas yet. */
   private boolean takesPart(int broker) {
     return ofBrokers.getOrDefault(broker, Condition.BUSY) == Condition.BUSY;
   }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The step of {@link BalancePlanner} that gives busy partitions other preferred leaders, among
- * their in-sync replicas. Every broker that gets a partition ends with less traffic than the broker
- * that is relieved had, so a hot partition is not passed around. {@link RackTraffic} limits the
- * moves between racks.
+ * their in-sync replicas. Every receiver ends with less traffic than the relieved broker had
+ * before, so a hot partition is not passed around. {@link RackTraffic} limits the moves between
+ * racks.
  *
  * <p>The search looks at no more than {@link #BASE_LOOKS} partitions, plus {@link
  * #LOOKS_PER_PARTITION} for each partition with traffic.

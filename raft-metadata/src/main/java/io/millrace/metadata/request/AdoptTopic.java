@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasNewId whether the logs were superseded. No client knows the offsets of this id, so a
  *     partition without a log can start empty; otherwise it is lost
  * @param replace as in {@link UndeleteTopic}
- * @param extents more about the same logs; empty from release 1.3.0
+ * @param extents further details of the logs in {@code logs}; empty from release 1.3.0
  */
 @Internal
 public record AdoptTopic(

@@ -225,8 +225,9 @@ public record ReportLogs(
   }
 
   /**
-   * At the first start, the recovery has already judged the replicas that can be elected. After a
-   * restore, that says nothing about the log, but an only log has no other to differ from.
+   * Whether this broker's log must be compared with the chosen one. At the first start, the
+   * recovery has already checked the electable replicas. After a restore, that check no longer
+   * holds, so every log is compared unless it is the partition's only one.
    */
   private boolean needsComparison(Uuid topicId, PartitionImage state, RecoveryNotes notes) {
     return firstStart() != null
@@ -236,8 +237,8 @@ public record ReportLogs(
   }
 
   /**
-   * If the chosen log had no sample, all replicas that cannot be elected set their logs aside. They
-   * get new ones only from a leader.
+   * Whether no other replica can have a log. If the chosen log had no sample, all replicas that
+   * cannot be elected have set their logs aside, and get new ones only from a leader.
    */
   private boolean hasOnlyLog(Uuid topicId, PartitionImage state, RecoveryNotes notes) {
     return state.replicas().equals(List.of(brokerId))

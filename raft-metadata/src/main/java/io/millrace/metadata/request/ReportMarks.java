@@ -21,7 +21,10 @@ import java.util.Map;
 public record ReportMarks(int brokerId, long brokerEpoch, Map<Uuid, Long> marks)
     implements ControllerRequest<Result> {
 
-  /** Limits the growth for a broker that gets new disks at each start. The oldest marks go. */
+  /**
+   * How many marks of unreported directories are kept; the oldest are dropped. Without a limit, a
+   * broker that gets new disks at each start would collect marks forever.
+   */
   static final int MAX_ABSENT_DIRECTORIES = 100;
 
   public ReportMarks {

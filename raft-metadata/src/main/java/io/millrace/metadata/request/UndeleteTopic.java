@@ -122,7 +122,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
         || Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test);
   }
 
-  /** Empty if no replica has a log. */
+  /** The replicas that have the best log; empty if no replica has a log. */
   static List<Integer> withBestLog(List<Integer> replicas, Map<Integer, LogExtent> logs) {
     Map<Integer, LogExtent> ends = new HashMap<>(logs);
     ends.keySet().retainAll(replicas);

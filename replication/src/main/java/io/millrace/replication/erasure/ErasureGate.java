@@ -112,7 +112,10 @@ public final class ErasureGate {
     return expiryOf(log, state) != null;
   }
 
-  /** Whether the log has records before the leader's start, which a loss may have moved there. */
+  /**
+   * Whether the log has records before the leader's start that the leader may have lost rather than
+   * deleted.
+   */
   public static boolean mayHaveBeenSkipped(
       PartitionLog log, long leadersStart, PartitionImage state) {
     return log.logStartOffset() < Math.min(leadersStart, log.logEndOffset())

@@ -31,8 +31,8 @@ public final class ExpiryRule {
   private ExpiryRule() {}
 
   /**
-   * An unclean election may have given up the records of older epochs. After a restore of the
-   * quorum, committed records can have a newer epoch than the metadata.
+   * Records expire unless they may have been committed. That is possible if their epoch is older
+   * than the last unclean election, or newer than the metadata's, as after a restore of the quorum.
    *
    * @param lastEpoch the leader epoch of the last record; -1 if that is not known
    * @return null if the records must stay until someone purges them

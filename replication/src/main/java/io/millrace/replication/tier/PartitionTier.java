@@ -361,8 +361,9 @@ public final class PartitionTier {
   }
 
   /**
-   * Asks the store for what this replica needs to lead. Completes on the append loop, with the last
-   * step. Repeat it if it fails, unless an {@link OtherHistoryException} makes the log useless.
+   * Asks the store for what this replica needs to lead. Completes on the append loop, with a final
+   * step for the caller to run. Call it again if it fails, unless an {@link OtherHistoryException}
+   * makes the log useless.
    */
   public CompletableFuture<Runnable> prepareLeadership() {
     CompletableFuture<Void> current =

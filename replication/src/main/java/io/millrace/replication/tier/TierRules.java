@@ -47,7 +47,7 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
     LocalSegment first = local.get(0);
     long newestMs = Math.max(first.newestMs(), first.modifiedMs());
     // After a recovery of the quorum, the records before the local log can be in the store although
-    // the metadata list no uploads. A later start would delete them too.
+    // the metadata list no uploads. Raising the log start would delete them too.
     long start = remote.hasRecords() ? startOffset : Math.max(0, remote.startOffset());
     long end = Math.max(remote.endOffset(), startOffset);
     Extent all = new Extent("", false, start, end, remote.bytes(), -1, newestMs);
