@@ -159,7 +159,8 @@ final class ReplicaRepairs {
 
   private @Nullable PartitionLog resumeOrRebuild(Damaged damaged, PartitionImage state) {
     if (logs.isUnnamed(damaged.id()) && !state.loss().accepted()) {
-      return null; // Wait for an operator, who can restore the topic id without any loss.
+      // Wait even if the topic allows data loss: an operator can restore the id and lose nothing.
+      return null;
     }
     PartitionLog log = logs.resume(damaged.id(), configOf(damaged));
     if (log == null) {
