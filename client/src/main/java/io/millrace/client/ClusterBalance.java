@@ -29,7 +29,7 @@ public record ClusterBalance(
     suspensions = List.copyOf(suspensions);
   }
 
-  /** What 1.3.0 tells. */
+  /** A balance with only the components that release 1.3.0 reports. */
   public ClusterBalance(
       List<BrokerLoad> brokers, List<String> stalls, List<LeaderMove> leaderMoves) {
     this(brokers, stalls, leaderMoves, List.of(), null);
@@ -47,7 +47,7 @@ public record ClusterBalance(
       @Nullable Long bytesPerSecond,
       @Nullable Room room) {
 
-    /** What 1.3.0 tells. */
+    /** A load with only the components that release 1.3.0 reports. */
     public BrokerLoad(int broker, @Nullable Integer diskPercent, @Nullable Long bytesPerSecond) {
       this(broker, diskPercent, bytesPerSecond, null);
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses who leaves a full pool of connections: the oldest one of the source that has the most. So
- * a flood from some addresses displaces only itself. Not thread-safe.
+ * Chooses which connection leaves a full pool: the oldest one from the source that has the most
+ * connections. So a flood displaces only its own connections. Not thread-safe.
  *
  * @param <T> what holds a place
  */

@@ -54,7 +54,7 @@ public enum MemoryShare {
     DIRECT,
     /** An upper limit. The plan of a node can give less. */
     PLANNED,
-    /** A limit on a use of the free heap. These limits overlap, and are not added up. */
+    /** A cap on how much free heap one activity may use. The caps overlap, and are not added up. */
     WORK
   }
 

@@ -52,8 +52,8 @@ public final class LogComparator {
   }
 
   /**
-   * A log that has skipped to its leader's start may know no epoch. Everything before its end was
-   * committed, so it counts with the newest epoch of the shorter logs.
+   * The log's last epoch. A log that has skipped to its leader's start may know none. Everything
+   * before its end was committed, so it is given the newest epoch of the shorter logs.
    */
   public static int epochOf(LogExtent log, Collection<LogExtent> all) {
     return log.lastEpoch() >= 0
@@ -65,8 +65,9 @@ public final class LogComparator {
   }
 
   /**
-   * A leader can commit the records of an older epoch without writing any itself. A newer epoch at
-   * the same offsets then has only records that were never committed.
+   * Whether the log's last epoch has only records that can never be committed, because another log
+   * has committed records of an older epoch at the same offsets. A leader can commit such older
+   * records without writing any in its own epoch.
    */
   private static boolean isDeadEnd(LogExtent log, Collection<LogExtent> all) {
     return log.highWatermark() <= log.lastEpochStart()

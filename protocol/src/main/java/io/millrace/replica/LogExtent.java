@@ -42,7 +42,7 @@ public record LogExtent(
         end, lastEpoch, lastEpochStart, Math.min(highWatermark, end), start, earlierEpochs, intact);
   }
 
-  /** The same log, if its high watermark no longer says what is committed. */
+  /** A copy with a high watermark of 0, for a log whose high watermark cannot be trusted. */
   public LogExtent withoutHighWatermark() {
     return new LogExtent(end, lastEpoch, lastEpochStart, 0, start, earlierEpochs, intact);
   }

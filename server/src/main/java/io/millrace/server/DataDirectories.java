@@ -461,7 +461,7 @@ final class DataDirectories {
     return usable.stream().map(Directory::path).toList();
   }
 
-  /** Directories whose replicas were rebuilt while they were missing, with that explanation. */
+  /** Directories whose replicas were rebuilt while the directory was missing, with the reason. */
   Map<String, String> outdated() {
     return Map.copyOf(outdated);
   }

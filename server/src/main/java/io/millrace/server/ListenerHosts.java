@@ -11,9 +11,9 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 
 /**
- * Looks up every host that a node binds. At boot, DNS and the network can be later than the node.
- * So an unknown host or a foreign address is a failed start, which service managers repeat, and not
- * an invalid configuration.
+ * Looks up every host that a node binds. At boot, the node may start before DNS and the network are
+ * ready. So an unknown host, or an address that this machine lacks, counts as a failed start, which
+ * service managers retry, and not as an invalid configuration.
  */
 final class ListenerHosts {
   private ListenerHosts() {}

@@ -38,7 +38,7 @@ final class RelayService implements NodeService {
     if (bucket == null) {
       return;
     }
-    // Neither a claim nor a hold applies, because no cluster needs these objects to keep its data.
+    // These writes skip the store's ownership check, because no cluster's data depends on them.
     var objects = new PooledStore(bucket, () -> {}, TRANSFER_THREADS, TRANSFER_THREADS);
     long lagLimitMs = node.config().replication().lagTimeMaxMs();
     var relay =

@@ -126,7 +126,7 @@ final class RestoreCheck implements NodeService {
 
   /**
    * The directories that have the mark of the broker's last report, or a later one. A directory
-   * that has no mark or has missed that report may have gone back together with the older ones.
+   * with no mark or an earlier one is left out, because it may have been restored too.
    */
   static List<Path> withCurrentMark(StartEvidence evidence, Map<Uuid, Long> stored) {
     long last = stored.values().stream().reduce(0L, Math::max);
@@ -176,10 +176,11 @@ final class RestoreCheck implements NodeService {
   }
 
   /**
-   * The report spares the partitions that have a log in the current directories and in no other.
+   * Builds the report. It lists a partition as intact if its log is open, and only up-to-date
+   * directories have a log of that name.
    *
-   * @param hasLog goes by the name, which a deleted topic's log can have too
-   * @param isOpen goes by the topic id
+   * @param hasLog looks up a log by its name, which a deleted topic's log can have too
+   * @param isOpen looks up a log by its topic id
    */
   static ReportRestore report(
       int nodeId,
@@ -275,7 +276,9 @@ final class RestoreCheck implements NodeService {
     }
   }
 
-  /** What a clean stop writes into the file of each directory, or null if it writes nothing. */
+  /**
+   * Identifies this run in the file that a clean stop writes to each directory; null if not needed.
+   */
   static byte @Nullable [] nameOfRun(MetadataImage image, int nodeId, long brokerEpoch) {
     BrokerImage self = image.cluster().broker(nodeId);
     // The only broker needs no check, and starts faster without it.

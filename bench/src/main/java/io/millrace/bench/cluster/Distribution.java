@@ -20,7 +20,7 @@ public interface Distribution {
     return Map.of();
   }
 
-  /** The settings of the producers and readers of a flow, if they must log in. */
+  /** The login settings of a benchmark's producers and consumers; empty if they need none. */
   default Map<String, String> clientSettings() {
     return Map.of();
   }

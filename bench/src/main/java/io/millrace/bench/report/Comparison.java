@@ -40,7 +40,7 @@ public final class Comparison {
       return kind == Figure.Kind.RATE ? ratio().median() : 1 / ratio().median();
     }
 
-    /** The number of runs, of both sides, that this row makes void. */
+    /** How many runs, on both sides together, are void for the reason in this row. */
     long voidRuns() {
       return kind == Figure.Kind.VOID ? allRuns().stream().filter(value -> value > 0).count() : 0;
     }

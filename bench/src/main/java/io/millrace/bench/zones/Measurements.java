@@ -27,7 +27,7 @@ final class Measurements {
   private static final Plan DEFAULTS = new Plan("defaults", 3.3, false, Map.of(), Map.of());
   private static final Plan RACK_AWARE = new Plan("rack-aware", 3.3, true, Map.of(), Map.of());
 
-  /** 300 records a second. */
+  /** A light load of 300 records a second, on a second topic beside the measured one. */
   private static final Plan NEIGHBOR =
       new Plan(
           "neighbor", 300e-6 * RackLoad.RECORD_BYTES, true, Map.of(), Map.of("linger.ms", "0"));
@@ -94,7 +94,7 @@ final class Measurements {
     }
   }
 
-  /** The neighbor is silent here, because the counters cannot tell topics apart. */
+  /** Runs without the {@code NEIGHBOR} load, because the counters cannot tell topics apart. */
   private void relay(RackLoad without, RackLoad with, DistantStore store) throws Exception {
     var directConditions = new Conditions();
     Counted baseline = count(without);
@@ -207,7 +207,7 @@ final class Measurements {
     return Stream.concat(cluster.processes().stream(), Stream.of(ProcessHandle.current())).toList();
   }
 
-  /** Shows whether the JVMs were warm during a run, and whether the machine had room. */
+  /** Shows whether the JVMs were warm during a run, and whether the machine had idle CPU time. */
   private final class Conditions {
     private final ThreadTimes threads;
     private final Machine.Counters machine;

@@ -69,7 +69,7 @@ public final class ZoneTrials {
     Crossings.prepareNetwork();
   }
 
-  /** Counts Kafka's bytes, with its own clients. That needs no warm-up. */
+  /** Measures Kafka's traffic between racks, with its own clients. Byte counts need no warm-up. */
   public void run(Kafka kafka) throws Exception {
     Map<String, String> settings = new HashMap<>(kafka.overrides());
     // Without the selector, consumers read from the leader despite client.rack.

@@ -5,8 +5,8 @@ import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 
 /**
- * What the requests need whose refusals carry no text. Without this, {@link MillraceException}
- * names the permissions for producing and consuming.
+ * The permissions to name when a broker refuses a request without a message. By default, {@link
+ * MillraceException} names the permissions for producing and consuming.
  */
 @Internal
 public enum NeededPermission {

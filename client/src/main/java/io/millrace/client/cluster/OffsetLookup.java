@@ -54,7 +54,7 @@ public final class OffsetLookup {
   }
 
   /**
-   * The same, for a caller that may stop waiting before the timeout, and must then tell why.
+   * Also reports errors as they occur, so that a caller that gives up early can say why.
    *
    * @param onRefusal gets each error that a leader answers, on the client's loop
    */

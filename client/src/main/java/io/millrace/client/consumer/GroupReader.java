@@ -453,8 +453,8 @@ final class GroupReader {
   }
 
   /**
-   * Commits what is processed, before a wait for handlers. The process may be killed during that
-   * wait, and the brokers may need longer than the time that is left after it.
+   * Commits the processed offsets before waiting for handlers. The process may be killed during
+   * that wait, or too little time may be left for a commit afterwards.
    */
   void commitAhead(LeaveDeadline deadline) {
     if (config.autoCommit() && !group.isLost()) {

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
-/** Tells the failures that say nothing about a record from those that the record may cause. */
+/** Distinguishes outages of other services from failures that the record may have caused. */
 @Internal
 public final class Outages {
   /** Causes can form a cycle. */

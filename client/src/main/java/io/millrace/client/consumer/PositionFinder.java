@@ -129,7 +129,7 @@ final class PositionFinder {
         "there is no offset to start at for " + partition + ", and auto.offset.reset is none");
   }
 
-  /** Reports only a change of the error, so that retries do not fill the queue. */
+  /** Reports an error only if it differs from the last, so retries do not fill the event queue. */
   private void refused(@Nullable FetchTarget target, MillraceException reason) {
     if (target != null && target.lookupError != reason.error()) {
       target.lookupError = reason.error();

@@ -432,7 +432,7 @@ final class ProcessingLane<K, V> {
     }
   }
 
-  /** After a reset of the position, the offsets before it no longer count as processed. */
+  /** Moves the processed offset back to this record, if the position was reset to before it. */
   private void comesNext(ConsumerRecord<?, ?> record) {
     if (record.offset() < processed.offset().get()) {
       processed = new Position(record.offset(), -1);

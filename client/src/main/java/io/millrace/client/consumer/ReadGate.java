@@ -142,10 +142,7 @@ final class ReadGate {
     return closed;
   }
 
-  /**
-   * Whether a close has begun its last call to the consumer, or has ended. The caller holds the
-   * lock.
-   */
+  /** Whether a close has taken over the consumer, or has finished. The caller holds the lock. */
   boolean isClosing() {
     return closing;
   }

@@ -77,8 +77,8 @@ final class RebalanceRound {
         reader.lookAgainAfter(under);
       }
     }
-    // A round that only adds waits just to keep the listener apart from a subscriber's onNext. It
-    // leaves time for a revocation that the coordinator may have begun meanwhile.
+    // A round that revokes nothing waits only so that the listener does not overlap with onNext.
+    // Its wait is shorter, to leave time for a revocation that may have begun meanwhile.
     return isOver(
         under,
         reader.rebalanceNanos() / (revoked.isEmpty() ? 4 : 2),

@@ -64,7 +64,10 @@ final class RelayingExecutor implements Executor {
     }
   }
 
-  /** {@code shutdownNow} drops tasks silently, and their reader would keep its partitions. */
+  /**
+   * Polls for the executor's termination. {@code shutdownNow} drops tasks silently, so the reader
+   * would otherwise keep its partitions forever.
+   */
   private void watch(Reader served, ClientRuntime runtime) {
     if (served.hasEnded()) {
       return;

@@ -260,7 +260,10 @@ final class ProducerBatch {
     culprits = byIndex;
   }
 
-  /** Fails the records after a final answer, and tells the culprits from the other records. */
+  /**
+   * Fails all records for good. If the broker has named invalid records, each of those gets its own
+   * reason, and the others get a {@code BatchRefusedException}.
+   */
   void refuse(MillraceException failure, SendLedger ledger) {
     var first =
         culprits.entrySet().stream()

@@ -21,13 +21,13 @@ public final class Passwords {
               + "|jaas\\.config|user\\.info|header\\.authorization|sas-token\\..+|\\.sse\\.key)$");
 
   /**
-   * Matches the names of settings that may hold a secret. Such a name has a secret's word followed
-   * by more, for example by the name of an account, or ends in a word such as "key".
+   * Matches the names of settings that may hold a secret. Such a name has a word like "password"
+   * before its end, for example before an account's name, or ends in a word like "key".
    */
   private static final Pattern DOUBTFUL_KEY =
       Pattern.compile("(?i)(" + SECRET_WORD + "|[._-]sas)[._-]|[._-](key|pass|pwd|authorization)$");
 
-  /** The ends of names that say where a secret is or how it is used, or mean a record's key. */
+  /** Endings of names that only say where a secret is or how it is used, or mean a record key. */
   private static final Pattern HARMLESS_KEY =
       Pattern.compile(
           "(?i)[._-](file|path|location|dir|url|uri|endpoint|provider|class|type|source|mode|id|name"

@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 @Internal
 public record RackSaving(String setting, long bytesPerSecond, String advice) {
 
-  /** Less costs about half a dollar a month. */
+  /** Smaller savings are not reported: they are worth half a dollar a month at most. */
   private static final long MIN_BYTES_PER_SECOND = 10_000;
 
   /**
@@ -42,7 +42,7 @@ public record RackSaving(String setting, long bytesPerSecond, String advice) {
       List<BrokerInfo> brokers, Map<Integer, DescribeRackTrafficResponse> byBroker) {
     Collection<DescribeRackTrafficResponse> answers = byBroker.values();
     long racks = brokers.stream().map(BrokerInfo::rack).filter(Objects::nonNull).distinct().count();
-    // The share that crosses racks if a client uses all brokers alike.
+    // The share of a client's traffic that crosses racks if it uses all brokers equally.
     double byChance = (racks - 1.0) / racks;
 
     List<RackSaving> savings = new ArrayList<>();

@@ -161,7 +161,8 @@ final class S3Bucket implements Bucket {
                                 object.key().substring(root.length()),
                                 object.size(),
                                 object.lastModified().toEpochMilli()))
-                    // With versions, SeaweedFS repeats this key, and a listing would never end.
+                    // In a versioned bucket, SeaweedFS also returns the start key, so a listing
+                    // would never end.
                     .filter(object -> !object.key().equals(after))
                     .toList();
             if (!found.isEmpty()) {

@@ -232,7 +232,7 @@ final class Connector {
     }
   }
 
-  /** Only at one address, so that a wrong password counts as one failed login. */
+  /** Logs in at the chosen address only, so that a wrong password counts as one failed login. */
   private void logIn(Greeting greeted) {
     Connection connection = greeted.connection();
     SaslLogin login = config.security().login();

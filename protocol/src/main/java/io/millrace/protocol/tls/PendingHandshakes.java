@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the connections of a port that have not finished their handshake. At the limit, a new
- * connection replaces the oldest one of the address with the most, if that one is a second old or
- * its address has more than a fair share. So neither slow peers nor a flood can lock others out,
- * and a burst of legitimate ones still makes progress. Thread-safe.
+ * connection replaces the oldest one from the address with the most connections, if the old
+ * connection is a second old or its address has more than a fair share. So neither slow peers nor a
+ * flood can lock others out, and a burst of legitimate connections still makes progress.
+ * Thread-safe.
  */
 public final class PendingHandshakes {
   private static final long PROTECTED_NANOS = TimeUnit.SECONDS.toNanos(1);

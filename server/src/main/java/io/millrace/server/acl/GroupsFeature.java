@@ -63,7 +63,7 @@ public final class GroupsFeature {
         });
   }
 
-  /** Earlier releases stored ACLs for groups without effect, so the operator may not expect any. */
+  /** Warns of existing ACLs for groups, which had no effect in earlier releases and now apply. */
   private void reportEarlierAcls() {
     List<Acl> acls = aclsIn(metadata.image());
     if (!acls.isEmpty()) {

@@ -112,7 +112,7 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
     ignoredLogs(out);
   }
 
-  /** Leaves out the logs that a replica waits for, because its partition has a finding. */
+  /** Reports ignored logs, except those of assigned replicas, whose partitions have a finding. */
   private void ignoredLogs(Consumer<Finding> out) {
     Set<String> awaited =
         logs.unopenedLogs().stream()

@@ -49,14 +49,19 @@ public record GroupsClaim(String name) {
     }
   }
 
-  /** Whether claims that {@link #groupsIn} has accepted have this claim, even without a group. */
+  /**
+   * Whether the claim is present, even if empty. {@link #groupsIn} must have accepted the claims.
+   */
   public boolean isIn(Map<String, ?> claims) {
     List<Object> found = new ArrayList<>();
     collect(claims, name, found);
     return !found.isEmpty();
   }
 
-  /** A reference to the claim (OpenID Connect Core, 5.6.2), or Entra ID's mark in its place. */
+  /**
+   * Whether the issuer has left the groups out, and sent a reference to them (OpenID Connect Core,
+   * 5.6.2) or Entra ID's {@code hasgroups} instead.
+   */
   private boolean isCutOff(Map<String, ?> claims) {
     if (claims.get("_claim_names") instanceof Map<?, ?> elsewhere
         && elsewhere.keySet().stream().anyMatch(key -> (name + ".").startsWith(key + "."))) {

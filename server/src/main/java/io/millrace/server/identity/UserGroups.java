@@ -66,7 +66,7 @@ public final class UserGroups {
     return names;
   }
 
-  /** The first names, as many as have this many characters together. */
+  /** The first names, as many as fit into {@code maxLength} characters in total. */
   public List<String> firstNames(int maxLength) {
     int count = 0;
     int length = 0;
@@ -93,7 +93,7 @@ public final class UserGroups {
     return unknown;
   }
 
-  /** Selects from the ACLs of one pattern enough to decide for these groups. */
+  /** Selects those ACLs of one pattern that are needed to authorize a member of these groups. */
   public List<Acl> aclsIn(PersistentMap<Principal, List<Acl>> ofPattern) {
     return isEmpty() ? List.of() : acls.of(this, ofPattern);
   }

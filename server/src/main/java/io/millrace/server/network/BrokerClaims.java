@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Bounds what a connection gains by claiming to come from a broker, which anybody can do where
  * nodes have no certificates. Any thread.
  *
- * <p>Before its user is known, a claim gets at most a trial: one login ahead of the clients. A
- * false claim keeps that trial for a while, so an address has only a few. A claim whose user has a
- * broker's permission gets a place outside the limits for clients. Without ACLs every user has that
- * permission, so the places are bounded too, and an address that holds many cannot keep out
- * another.
+ * <p>Before its user is known, a connection gets at most a trial: one login ahead of the clients.
+ * Each address has a limited number of trials, and a false claim uses one up for a while. If the
+ * user has a broker's permission, the connection gets a place outside the limits for clients.
+ * Without ACLs every user has that permission, so the places are limited too, and an address that
+ * holds many cannot keep out another address.
  */
 final class BrokerClaims {
   /** Enough for some hundred brokers. Further connections count as those of clients. */

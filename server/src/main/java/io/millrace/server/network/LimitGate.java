@@ -30,8 +30,8 @@ final class LimitGate extends ChannelInboundHandlerAdapter {
    * What the gates of a server share.
    *
    * @param hasMemory whether the heap has room for another client at an address
-   * @param quotaMillis takes a turn under the rate of an address; see {@link
-   *     Quotas#connectionDelayMillis}
+   * @param quotaMillis counts a connection against its address's rate, and returns the delay; see
+   *     {@link Quotas#connectionDelayMillis}
    */
   record Shared(
       ConnectionLimits limits,
@@ -148,7 +148,10 @@ final class LimitGate extends ChannelInboundHandlerAdapter {
     return true;
   }
 
-  /** As in Kafka, the node's rate spares the listener for brokers if clients have another one. */
+  /**
+   * As in Kafka, the node's connection rate does not apply to the listener for brokers if clients
+   * have another listener.
+   */
   private long takeTurnOfClient() {
     return takeTurn(!limits.rules().hasOtherListeners());
   }

@@ -103,7 +103,7 @@ public final class Peer {
   }
 
   /**
-   * @param logsInFirst whether its login is spared the queue of the clients
+   * @param logsInFirst whether the peer's login goes ahead of the waiting logins of clients
    */
   void claimToBeBroker(boolean logsInFirst, Claim claim) {
     uncheckedClaim = claim;

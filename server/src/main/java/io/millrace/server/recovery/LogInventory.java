@@ -36,9 +36,9 @@ public final class LogInventory {
 
   /**
    * @param aside the ends of the logs that were set aside
-   * @param isFirstStart since the recovery. Only then are timestamps and samples needed, which cost
-   *     some reads for each log
-   * @param restoredDirectories those that have gone back to before the recovery since that start
+   * @param isFirstStart whether this is the first start since the recovery. Only then are
+   *     timestamps and samples needed, which cost some reads for each log
+   * @param restoredDirectories the directories that were restored to a state before the recovery
    */
   public LogInventory(
       LogManager logs,
@@ -161,7 +161,7 @@ public final class LogInventory {
     long end = log.credibleEndOffset();
     int epoch = log.epochBefore(end);
     long epochStart = epoch > 0 ? log.endOffsetForEpoch(epoch - 1).endOffset() : -1;
-    // An empty log may know the epoch of its last record.
+    // An empty log may still know the epoch of the offset before its end.
     long start = Math.min(log.logStartOffset(), epoch < 0 ? end : end - 1);
     return LogExtent.endingAt(epoch, end, log.damage() == null && end == log.logEndOffset())
         .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark());

@@ -13,7 +13,7 @@ final class BacklogWatch {
   private final Clock clock;
   private long periodEndNanos;
 
-  /** The bytes of this period that went directly because of a backlog, less all the other bytes. */
+  /** In this period: the bytes that bypassed the relay due to a backlog, minus all other bytes. */
   private long excessBytes;
 
   private int periodsWithExcess;

@@ -13,7 +13,7 @@ final class CircuitBreaker {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_LEVEL = 6;
 
-  /** Object stores answer a few calls late even when they are well. */
+  /** Isolated failures are not reported, because even a healthy store answers a few calls late. */
   private static final int LEVEL_TO_REPORT = 3;
 
   /** A failure is forgotten if nothing has been tried for this long after its pause. */

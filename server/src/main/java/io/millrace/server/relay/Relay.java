@@ -79,7 +79,7 @@ public final class Relay implements AutoCloseable {
         : CompletableFuture.completedFuture(response);
   }
 
-  /** Only brokers get records with a replica id, so consumers cannot cause uploads. */
+  /** Only brokers may fetch with a replica id, so consumers cannot cause uploads. */
   private static boolean isWantedBy(FetchRequest request) {
     return request.acceptsRelay() && request.replicaState().replicaId() >= 0;
   }

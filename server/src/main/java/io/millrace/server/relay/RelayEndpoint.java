@@ -20,8 +20,8 @@ final class RelayEndpoint implements LeaderEndpoint {
       FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build();
 
   /**
-   * Long enough to flush a large response. A partition that misses a fetch ends the leader's wait,
-   * which makes the response small, and then has to wait for the upload and the download.
+   * Long enough to flush a large response. A partition that is left out of a fetch interrupts that
+   * fetch, so the response is small, and the partition must still wait for its upload and download.
    */
   private static final int GRACE_MS = 100;
 
@@ -33,7 +33,7 @@ final class RelayEndpoint implements LeaderEndpoint {
   /** Gets the responses that came directly because downloads are paused. */
   private final Consumer<FetchResponse> onBypassed;
 
-  /** The requests as they were sent, by the fetcher's originals. */
+  /** Maps each request of the fetcher to the request that was sent in its place. */
   private final Map<FetchRequest, FetchRequest> inFlight =
       Collections.synchronizedMap(new IdentityHashMap<>());
 

@@ -40,7 +40,7 @@ final class RelayObjects {
     return PREFIX + leaderId + "/";
   }
 
-  /** The directory may also hold a user's files, or the prefix of another cluster. */
+  /** Checks the whole key, because a user's files or another cluster may share the prefix. */
   static boolean isRelayKey(String key) {
     return KEY.matcher(key).matches();
   }

@@ -65,7 +65,7 @@ final class RelaySweeper {
 
   private void pass() {
     long inCycle = passes++ % PASSES_PER_CYCLE;
-    // A cluster without the relay makes one listing in a cycle, and its failure is no finding.
+    // While no objects are expected, list only once per cycle, and do not report a failure.
     boolean expectsObjects = hasUploaded.getAndSet(false) || !listedBefore.isEmpty();
     if (closed || (!expectsObjects && inCycle != 0)) {
       start();

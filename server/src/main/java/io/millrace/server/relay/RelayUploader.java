@@ -80,7 +80,10 @@ final class RelayUploader {
             });
   }
 
-  /** For a response that this broker has received. Its leader cannot know why it went directly. */
+  /**
+   * Counts a response that this broker, as a follower, received directly because its downloads are
+   * paused. The leader cannot count it, because it does not know the reason.
+   */
   void countAsFailed(FetchResponse response) {
     requireNonNull(bytes.get(Outcome.FAILED)).add(recordBytes(response));
   }

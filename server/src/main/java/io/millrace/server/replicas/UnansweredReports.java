@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says when a broker may send its next report. An election waits only for a few timeouts, so a
- * report that may be lost is repeated before its own timeout. The limit protects a controller that
- * is merely slow.
+ * Says when a broker may send its next report. An election does not wait long, so an unanswered
+ * report is repeated before its request times out. The limit on unanswered reports protects a
+ * controller that is merely slow.
  */
 final class UnansweredReports {
   static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

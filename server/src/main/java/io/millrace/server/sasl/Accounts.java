@@ -79,8 +79,9 @@ final class Accounts {
   }
 
   /**
-   * A token names only its owner, who may have joined a group since, or may have got the token from
-   * a broker that knew no groups. Users with a stored password can log in without groups anyway.
+   * The groups of a login with a delegation token. The token does not list them, so they count as
+   * unknown if groups are in use. An owner with a stored password gets none, because that user can
+   * log in without groups anyway.
    */
   private UserGroups groupsOf(Principal owner) {
     return groupsAreInUse.getAsBoolean() && credentials.get().of(owner.name()).isEmpty()

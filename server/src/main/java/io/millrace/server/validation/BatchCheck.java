@@ -104,7 +104,8 @@ public final class BatchCheck {
   }
 
   /**
-   * Every client retries this error and, unlike after a timeout, knows that nothing was written.
+   * Uses NOT_ENOUGH_REPLICAS, because every client retries that error and, unlike after a timeout,
+   * knows that nothing was written.
    */
   private ProduceResult undecided() {
     return ProduceResult.failed(
@@ -128,8 +129,8 @@ public final class BatchCheck {
   }
 
   /**
-   * Counts what became of the batch. The partition may have answered otherwise than the objection,
-   * for example because it has the batch already. Any thread.
+   * Counts the outcome of the batch. The result may differ from {@code objection()}, for example
+   * because the partition has the batch already. Any thread.
    */
   public void answered(ProduceResult result) {
     if (scan == null || scan.suspectRecords() == 0) {

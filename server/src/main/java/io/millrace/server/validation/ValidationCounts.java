@@ -45,7 +45,7 @@ final class ValidationCounts {
 
   private record Key(Uuid topicId, Outcome outcome) {}
 
-  /** A total, with its last event. */
+  /** A number of records, with the time, origin and reason of the latest ones. */
   private record Count(long records, long lastNanos, Origin origin, String reason) {}
 
   private final int nodeId;

@@ -91,8 +91,8 @@ final class CallerGuard {
   }
 
   /**
-   * Sparing a rule for everyone or for a group would leave the cluster open to others, so the file
-   * must replace that rule.
+   * Refuses a change that would lock the caller out. Keeping the caller's rule for everyone or for
+   * a group would leave the cluster open to others, so the file must replace that rule.
    *
    * @throws IllegalArgumentException if the caller could no longer change ACLs
    */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RackCheck {
   private RackCheck() {}
 
-  /** Empty without racks, and if no broker tells. Blocks. */
+  /** Empty if the cluster has no racks, or no broker reports its traffic. Blocks. */
   static Optional<CheckResult> run(Admin admin) {
     try {
       return of(RackReport.read(admin, admin.describeCluster().join().brokers()).join());

@@ -171,8 +171,9 @@ final class PlanOptions {
   }
 
   /**
-   * Fills no broker further than the controller would, which would otherwise move the replicas away
-   * again. Replicas that must move have no limit here, so that {@link TargetCheck} can explain it.
+   * Limits the plan so that it fills no broker further than the controller would, or the controller
+   * would move the replicas away again. Replicas that must move are not limited here, so that
+   * {@link TargetCheck} can explain why they do not fit.
    */
   private static Disks disks(ClusterView view, BrokerRooms rooms) {
     DiskLimits limits = new DiskLimits(rooms.diskLimit());

@@ -17,7 +17,7 @@ final class TargetCheck {
   private TargetCheck() {}
 
   /**
-   * Reports which of them are down.
+   * Reports the target brokers that are down, and checks that all targets have enough room.
    *
    * @param received the bytes that each broker will receive
    * @throws CommandFailure if the partitions do not fit on a broker, so that their moves could not

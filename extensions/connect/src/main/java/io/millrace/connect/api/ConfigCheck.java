@@ -27,7 +27,7 @@ public final class ConfigCheck {
   /** A shell's variable that was not expanded. It stays readable, so that it can be reported. */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{[A-Z][A-Z0-9_]*}");
 
-  /** A setting that names a further plugin. Its group is the prefix of that plugin's settings. */
+  /** A setting that names a plugin. The captured group is the prefix of that plugin's settings. */
   private static final Pattern PLUGIN_KEY =
       Pattern.compile(
           "((?:key|value|header)\\.converter)|((?:transforms|predicates)\\.[^.]+)\\.type");

@@ -47,8 +47,8 @@ final class SharedSessions {
   private static final String GROUP_PREFIX = "group:";
 
   /**
-   * The answers for a session that has no user now. They have an entry, because an empty answer
-   * means that the node does not know this kind of report.
+   * The answers for a session that has ended or is paused. They are not empty, because an empty
+   * answer means that the node does not know this kind of report.
    */
   private static final Map<String, String> ENDED = Map.of("state", "ended");
 

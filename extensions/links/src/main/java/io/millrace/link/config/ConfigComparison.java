@@ -258,7 +258,7 @@ public record ConfigComparison(
       return key.equals(SHARE_HEADERS) || key.equals(SHARE_DELAY_MAX_MS);
     }
 
-    /** Validation stays off while it would refuse valid records, so that a failover is safe. */
+    /** The mirror's validation stays off while it would refuse valid records after a failover. */
     private void compareValidation() {
       Map<String, String> wanted = new TreeMap<>();
       for (ConfigKey<?> config : SchemaValidation.KEYS) {

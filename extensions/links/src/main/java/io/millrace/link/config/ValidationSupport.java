@@ -13,6 +13,6 @@ public interface ValidationSupport {
   /** Whether every node knows the configs. */
   boolean isSupported();
 
-  /** Whether the registry has a subject for the topic, or gets the source's through the link. */
+  /** Whether the registry has a subject for the topic, or the link copies the source's subjects. */
   boolean hasSchemas(String topic, Part part, Strategy strategy);
 }

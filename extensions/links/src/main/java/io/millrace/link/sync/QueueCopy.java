@@ -65,8 +65,8 @@ final class QueueCopy {
   }
 
   /**
-   * Returns whether a promotion may end, because the mirrors know which messages are done in every
-   * queue, except in those whose failure is tolerated.
+   * Copies the state of the queues, and returns whether a promotion may finish. It may once the
+   * mirrors know which messages are done in every queue, apart from tolerated failures.
    */
   boolean run() {
     Step step = decision.promotion().step();

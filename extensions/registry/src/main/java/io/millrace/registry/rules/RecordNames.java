@@ -16,8 +16,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names after which serializers call the subject of a schema. For Protobuf those are all its
- * messages, because some serializers take the record's message and others the first. Any thread.
+ * The record names from which serializers derive a schema's subject. For Protobuf, the names of all
+ * messages count, because some serializers use the record's message and others the schema's first.
+ * Any thread.
  */
 @Internal
 public final class RecordNames {
@@ -32,7 +33,7 @@ public final class RecordNames {
   private final Set<Key> waiting = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param thread parses, in the order of the questions
+   * @param thread parses the schemas, in the order in which they were asked for
    */
   public RecordNames(Executor thread) {
     this.thread = thread;

@@ -50,7 +50,7 @@ public final class Store implements AutoCloseable {
     this(nodeId, log, clock, capacity, history, new Follower(nodeId, log, clock));
   }
 
-  /** Shares a copy of the topic with others, and closes it at the end. */
+  /** Creates a store on a follower that others may also read. Closing the store closes it too. */
   @Internal
   public Store(
       int nodeId,

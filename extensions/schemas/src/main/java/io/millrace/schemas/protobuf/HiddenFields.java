@@ -87,10 +87,10 @@ final class HiddenFields {
     return result.build();
   }
 
-  /** Hidden fields are written last, so they must not override what the edit sets. */
+  /** The message's own hidden fields, except those that would override a field set by the edit. */
   private static UnknownFieldSet ownFields(Message original, Message edited) {
     UnknownFieldSet.Builder kept = original.getUnknownFields().toBuilder();
-    // The value of a closed enum that the schema lacks is hidden under the field's own number.
+    // A closed enum's undeclared value is kept as an unknown field with the enum field's number.
     edited.getAllFields().keySet().stream()
         .filter(field -> !field.isRepeated() && !original.hasField(field))
         .forEach(field -> kept.clearField(field.getNumber()));

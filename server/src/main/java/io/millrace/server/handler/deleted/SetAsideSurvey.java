@@ -166,7 +166,7 @@ record SetAsideSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Intege
         .toList();
   }
 
-  /** In the survey of one topic: the request that makes a topic from its logs. */
+  /** The request that makes a topic from the logs found. The survey must be of that one topic. */
   AdoptTopic adoption(Uuid topicId, String name, @Nullable GracePeriod replace) {
     boolean isSuperseded =
         answers.values().stream()

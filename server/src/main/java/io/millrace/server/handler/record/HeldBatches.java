@@ -44,7 +44,7 @@ final class HeldBatches {
   private final Clock clock;
   private final AtomicLong heldBytes = new AtomicLong();
 
-  /** Each completes when the last batch of its lane has been passed on. */
+  /** For each lane, a future that completes when the lane's last batch has been passed on. */
   private final Map<Lane, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
   HeldBatches(Clock clock) {

@@ -579,7 +579,9 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       this.missing = new AtomicInteger(count + 1);
     }
 
-    /** Gives each bad record of a partition a reason of its own, in place of the batch's. */
+    /**
+     * Records a reason for each bad record of a partition, to replace the batch's general reason.
+     */
     void explain(int slot, List<String> reasons) {
       if (reasons.isEmpty() || explained >= MAX_BAD_RECORDS) {
         return;

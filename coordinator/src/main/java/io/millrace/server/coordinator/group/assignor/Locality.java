@@ -224,8 +224,8 @@ final class Locality {
     }
 
     /**
-     * A member's nth bundle costs n, so the cheapest flow is balanced. In two balanced assignments,
-     * the loads of a member differ by one at most, so only two bundles need a price.
+     * A member's nth bundle costs n, so the cheapest flow is balanced. A member's load differs by
+     * at most one between balanced assignments, so all but its last two possible bundles are free.
      */
     private Node addMember(String id) {
       Node node = flow.node();

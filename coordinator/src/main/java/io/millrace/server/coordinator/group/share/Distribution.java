@@ -73,8 +73,8 @@ final class Distribution {
   }
 
   /**
-   * Makes the sizes more even. The smallest bin may already have all that the largest can spare, so
-   * a third bin can take part. A favoured item moves only if no such bin helps.
+   * Makes the sizes more even. The smallest bin may already have every item that the largest could
+   * give it, so items can move through a third bin. A favoured item moves only as a last resort.
    */
   private static <I> void level(SortedSet<Bin<I>> bySize) {
     Bin<I> largest = bySize.last();

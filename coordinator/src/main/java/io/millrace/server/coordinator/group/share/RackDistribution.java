@@ -52,9 +52,9 @@ record RackDistribution<B, I>(
   }
 
   /**
-   * The copies that a rack gets: one of each item in turn, beginning with the items that it has. If
-   * it took all copies of some items and none of others, a bin in another rack could be left with
-   * two of the same.
+   * Chooses how many copies of each item a rack gets. The items take turns, beginning with those
+   * that the rack already has. If the rack took all copies of some items and none of others, a bin
+   * in another rack could be left with two copies of one item.
    */
   private Map<I, Integer> choose(
       int count, List<I> ownItems, List<B> ownBins, Map<B, Set<I>> before) {
