@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.TaskFailures;
 import io.millrace.memory.MemoryPlan;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.protocol.SoftwareVersion;
 import io.millrace.server.config.Exposure;
 import io.millrace.server.config.NodeConfig;
 import java.util.concurrent.CompletableFuture;
@@ -106,11 +107,12 @@ final class NodeStart {
       return;
     }
     LOG.info(
-        "node ready, node={} cluster={} listeners={} millis={}",
+        "node ready, node={} cluster={} listeners={} millis={} version={}",
         context.nodeId(),
         node.image().cluster().clusterId(),
         node.listeners(),
-        TimeUnit.NANOSECONDS.toMillis(context.ageNanos()));
+        TimeUnit.NANOSECONDS.toMillis(context.ageNanos()),
+        SoftwareVersion.CURRENT);
     context.progress().ready(node);
   }
 }

@@ -55,6 +55,31 @@ final class LauncherIT {
   }
 
   @Test
+  void archiveUnpackedOverAnOlderVersion_isRefused() throws Exception {
+    Path lib = Files.createDirectory(home.resolve("lib"));
+    Files.createFile(lib.resolve("millrace-server-1.3.0.jar"));
+    Files.createFile(lib.resolve("millrace-server-1.4.0.jar"));
+
+    assertThat(execute(home, List.of("bash", "-c", "! bash millrace --version"), Map.of()))
+        .contains("millrace-server-1.3.0.jar millrace-server-1.4.0.jar", "a new directory");
+  }
+
+  @Test
+  void pathWithAColon_isRefused() throws Exception {
+    String line = "mkdir a:b; cp millrace a:b; ! bash a:b/millrace --version";
+
+    assertThat(execute(home, List.of("bash", "-c", line), Map.of())).contains("a:b' has a colon");
+  }
+
+  @Test
+  void suggestedCommands_escapeASpaceInThePath() throws Exception {
+    Path directory = Files.createDirectory(home.resolve("my apps"));
+    Files.createSymbolicLink(directory.resolve("millrace"), home.resolve("millrace"));
+
+    assertThat(run(directory, "topics --help")).contains("my\\ apps/millrace topics");
+  }
+
+  @Test
   void relativeLinkInALinkedDirectory_findsItsHomeDirectory() throws Exception {
     Path bin = Files.createDirectories(home.resolve("usr/bin"));
     Files.createSymbolicLink(bin.resolve("millrace"), Path.of("../../millrace"));
