@@ -373,10 +373,14 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   /**
    * Whether the leader may have skipped lost records that this log still has. A leader checks its
-   * replicas before it skips any, but not a log that returns later after a move or a restore.
+   * replicas before it skips any, but not a log that returns later after a move, a restore or a
+   * recovery. An unclean election alone brings back no log, and must not cost a second copy of each
+   * replica that has missed a round of retention.
    */
   private boolean hasSkippedRecords(FetchedData data) {
-    return beingFilled
+    boolean followsElection = state.loss().uncleanEpoch() == state.loss().lastUncleanEpoch();
+    boolean mayHaveReturned = beingFilled || (!isCandidate() && !followsElection);
+    return mayHaveReturned
         && !copiesFromStart
         && ErasureGate.mayHaveBeenSkipped(log, data.logStartOffset(), state);
   }

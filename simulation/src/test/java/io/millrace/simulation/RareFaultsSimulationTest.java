@@ -279,6 +279,21 @@ class RareFaultsSimulationTest {
   }
 
   @Test
+  void movedLog_isKept_ifARecoveryMakesItFollowASuccessorThatSkippedItsFirstSegment() {
+    play(
+        incident -> {
+          KvView backup = skipFirstSegmentAfterAMove(incident);
+          incident.write(1);
+          incident.life.loseLeader();
+          incident.life.machines.forEach(machine -> machine.hold(false));
+          incident.life.disasters.recoverAndCheckNames(backup, false, Set.of(), Set.of());
+          incident.await("both replicas in sync", () -> incident.state().isr().size() == 2);
+
+          assertThat(incident.life.machine(1).node.setAsideLogs()).hasSize(1);
+        });
+  }
+
+  @Test
   void movedLog_isKept_ifItsSuccessorHasDamageThatNobodyHasRead() {
     play(
         incident -> {
@@ -399,10 +414,15 @@ class RareFaultsSimulationTest {
     incident.await("both are in sync", () -> incident.state().isr().size() == 2);
   }
 
-  /** Broker 1 is then down, and has the last copy of that segment. */
-  private static void skipFirstSegmentAfterAMove(Incident incident) {
+  /**
+   * Broker 1 is then down, and has the last copy of that segment.
+   *
+   * @return the metadata from before the move
+   */
+  private static KvView skipFirstSegmentAfterAMove(Incident incident) {
     incident.create(1, 1);
     incident.write(100); // more than one segment
+    KvView beforeTheMove = incident.life.store();
     moveToBroker2(incident);
     incident.crash(1);
     incident.stop(2);
@@ -410,6 +430,7 @@ class RareFaultsSimulationTest {
     incident.start(2);
     incident.pass(3);
     assertThat(incident.leader().log().logStartOffset()).isPositive();
+    return beforeTheMove;
   }
 
   /** Broker 1 is then down, and has the last copy of the records that broker 2 has skipped. */
