@@ -52,6 +52,8 @@ public record LogEvidence(LastStop lastStop, IdFile idFile, Entry entry, Set<Sig
     DISPUTED,
     /** The records may have been acknowledged, so no empty log may take their place. */
     UNNAMED,
+    /** The log was never durable, but another replica may have acknowledged its records. */
+    SET_ASIDE,
     /** The log was never durable, and has no records. */
     REMOVE,
     IGNORE
@@ -84,7 +86,10 @@ public record LogEvidence(LastStop lastStop, IdFile idFile, Entry entry, Set<Sig
     if (has(Sign.IN_JOURNAL) || (idFile != IdFile.NOT_A_LOG && mayHaveBeenFlushed())) {
       return Verdict.UNNAMED;
     }
-    return idFile == IdFile.DAMAGED && !has(Sign.RECORDS) ? Verdict.REMOVE : Verdict.IGNORE;
+    if (idFile != IdFile.NOT_A_LOG && has(Sign.RECORDS)) {
+      return Verdict.SET_ASIDE;
+    }
+    return idFile == IdFile.DAMAGED ? Verdict.REMOVE : Verdict.IGNORE;
   }
 
   private boolean isLogOfEntry() {

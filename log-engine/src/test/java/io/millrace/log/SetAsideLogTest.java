@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SetAsideLogTest {
@@ -515,6 +516,38 @@ class SetAsideLogTest {
 
     assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+  }
+
+  /** A power cut can keep the segment of a log that was never flushed, and lose its topic id. */
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void recordsOfANewLogWithoutItsId_areSetAsideByTheStart(boolean hasIdFile, boolean hasEntry)
+      throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    if (hasEntry) {
+      fixture.clock.advanceMillis(10_000);
+      fixture.run();
+    }
+    fixture.disk.kill();
+    String name = ID.directoryName();
+    fixture.disk.delete(name + "/" + PartitionMetadata.FILE);
+    if (hasIdFile) {
+      fixture.disk.open(name + "/" + PartitionMetadata.FILE, true).close();
+    }
+    LogFixture leader = LogFixture.withoutJournal();
+    leader.append("a");
+    String segment = "00000000000000000000.log";
+    byte[] records = Objects.requireNonNull(AtomicFile.read(leader.disk, name + "/" + segment));
+    AtomicFile.write(fixture.disk, name, segment, records);
+
+    fixture.reopenDirectory();
+    assertThat(fixture.manager.setAsideLogs()).hasSize(1);
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.setAsideLogs()).singleElement().matches(log -> log.expiry() == null);
+    open(fixture, fixture.manager.setAsideLogs().get(0).id());
+    assertThat(fixture.values()).containsExactly("a");
   }
 
   /** The topic is deleted while nothing on the disk says which topic its log belongs to. */

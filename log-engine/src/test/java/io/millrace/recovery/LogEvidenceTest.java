@@ -33,7 +33,7 @@ class LogEvidenceTest {
           "UNNAMED: NOTE",
           "UNNAMED: RECORDS DURABLE",
           "UNNAMED: RECORDS DAMAGED UNKNOWN",
-          "IGNORE: RECORDS",
+          "SET_ASIDE: RECORDS",
           "IGNORE: MISSING",
           "REMOVE: DAMAGED");
 

@@ -304,6 +304,7 @@ final class DirectoryOpener {
         refuseId(runtime, name, "names another topic than the checkpoint", UNREADABLE);
       }
       case UNNAMED -> leaveUnnamed(name, found.occupant());
+      case SET_ASIDE -> runtime.catalog().setAsideLogs().addWithoutId(name);
       case REMOVE -> {
         LOG.warn("removing a log that was never durable path={}/{}", storage.describe(), name);
         storage.delete(name);

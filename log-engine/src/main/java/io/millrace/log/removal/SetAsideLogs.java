@@ -188,6 +188,24 @@ public final class SetAsideLogs {
     return log.directory();
   }
 
+  /**
+   * Sets aside segments without a topic id, so that they are listed as an unnamed topic. They stay
+   * where they are if that fails. The caller flushes the root directory.
+   */
+  public synchronized void addWithoutId(String directory) {
+    String path = storage.describe() + "/" + directory;
+    try {
+      var id = TopicPartitionId.ofDirectory(SetAsideDirectory.derivedId(path), directory);
+      String aside = SetAsideDirectory.unusedName(storage, id);
+      storage.delete(AtomicFile.join(directory, SetAsideNote.FILE));
+      storage.rename(directory, aside);
+      findAmong(List.of(aside));
+      LOG.warn("set a log aside, because it has no topic id path={} to={}", path, aside);
+    } catch (IOException | IllegalArgumentException e) { // the other logs can still be used
+      LOG.warn("ignoring a log without a topic id that cannot be set aside path={}", path, e);
+    }
+  }
+
   /** Keeps the intact batches that a recovery of this log removes. */
   public LogRecovery.BeforeRemoval salvageOf(TopicPartitionId id) {
     return removal -> new Salvage(storage, this, clock, id, removal, true).run();
