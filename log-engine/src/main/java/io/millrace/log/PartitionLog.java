@@ -356,16 +356,6 @@ public interface PartitionLog {
     takeOutOfService(reason);
   }
 
-  /**
-   * Combines {@link #truncateTo} and {@link #markOutdated}, so that no crash leaves the shorter log
-   * without the mark. Waits for the disk.
-   */
-  @Internal
-  default void truncateAsOutdated(long offset, String reason) {
-    truncateTo(offset);
-    markOutdated(reason);
-  }
-
   // ---- any thread
 
   long logStartOffset();

@@ -122,17 +122,6 @@ class RemovedTombstonesTest {
   }
 
   @Test
-  void logThatIsTruncatedAsOutdated_hasItsMarkWithoutWaitingForAFlush() {
-    LogFixture fixture = withTombstone();
-
-    fixture.log.truncateAsOutdated(2, "a test");
-    fixture.crashAndReopen();
-
-    assertThat(fixture.log.logEndOffset()).isEqualTo(2);
-    assertThat(fixture.log.damage()).isEqualTo("a test");
-  }
-
-  @Test
   void unfinishedCopyThatLeads_forgetsRemovalsBeyondItsEnd() {
     LogFixture fixture = CompactedLog.open();
     fixture.log.appendAsFollower(Batches.ofLeader(0, 1, 0, "a"));

@@ -684,6 +684,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
       return false;
     }
+    if (log.logStartOffset() < to && to < log.compactedEnd()) {
+      // Compaction may have removed earlier records in favor of the diverging ones. The log stays
+      // whole, because an unclean election can choose it before it is rebuilt.
+      giveUp(
+          "this log was compacted up to offset %s, but the log of leader %s differs from offset %s"
+                  .formatted(log.compactedEnd(), leaderId, to)
+              + " on. Was there an unclean election or a restore?");
+      return false;
+    }
     if (to < log.highWatermark()) {
       LOG.warn(
           "truncating below the high watermark partition={} to={} highWatermark={} leader={} leaderEpoch={};"
@@ -703,18 +712,6 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch,
         leaders,
         local);
-    if (log.logStartOffset() < to && to < log.compactedEnd()) {
-      // Compaction may have removed earlier records in favor of the truncated records. The rebuild
-      // comes after the truncation, so that the former segments do not diverge from the leader's.
-      String reason =
-          "this log was compacted up to offset %s, but the log of leader %s differs from offset %s"
-                  .formatted(log.compactedEnd(), leaderId, to)
-              + " on. Was there an unclean election or a restore?";
-      refuse(reason);
-      log.truncateAsOutdated(to, reason);
-      appendedEnd = log.logEndOffset();
-      return false;
-    }
     if (to > 0 && to == log.logStartOffset() && !isCandidate()) {
       // The logs may diverge even earlier, where this one has no records left to compare.
       log.truncateFullyAndStartAt(0);

@@ -375,9 +375,9 @@ class FollowerPartitionTest {
         new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, to), false));
     node.runAll();
 
-    assertThat(node.log.logEndOffset()).isEqualTo(to);
+    assertThat(node.log.logEndOffset()).isEqualTo(isRebuilt ? 4 : to);
     assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
-    assertThat(node.log.compactedEnd()).isEqualTo(to);
+    assertThat(node.log.compactedEnd()).isEqualTo(isRebuilt ? 3 : to);
     assertThat(last().fetchOffset()).as("reported position").isEqualTo(isRebuilt ? 4 : to);
   }
 
@@ -397,7 +397,7 @@ class FollowerPartitionTest {
         new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, second + 1), false));
     node.runAll();
 
-    assertThat(node.log.logEndOffset()).isEqualTo(second + 1);
+    assertThat(node.log.logEndOffset()).isEqualTo(isRebuilt ? second + 2 : second + 1);
     assertThat(node.log.damage() != null).as("marked for a rebuild").isEqualTo(isRebuilt);
   }
 

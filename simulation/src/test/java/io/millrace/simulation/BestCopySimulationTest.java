@@ -42,6 +42,40 @@ class BestCopySimulationTest {
   }
 
   @Test
+  void compactedLog_thatIsElectedBeforeItsRebuild_leavesAllReplicasWithTheSameKeys() {
+    play(
+        incident -> {
+          incident.create(1, 1, 2, 3);
+          incident.configure("cleanup.policy", "compact");
+          incident.allowUncleanElections();
+          incident.stop(3);
+          incident.write(2);
+          incident.stop(2);
+          incident.life.writers.deleteKey(incident.leader(), "k1");
+          incident.write(80); // more than a segment
+          incident.await("a cleaning", () -> incident.leader().log().compactedEnd() > 2);
+          incident.pass(1);
+
+          incident.stop(1);
+          incident.start(2);
+          assertLeaderHas(incident, 2);
+          incident.write(1);
+          Machine compacted = incident.life.machine(1);
+          compacted.release();
+          incident.await(
+              "the log is marked for a rebuild",
+              () -> compacted.node.logs().stream().anyMatch(log -> log.damage() != null));
+          incident.crash(2);
+          incident.stop(1);
+          incident.start(1);
+          assertThat(incident.leader().role().leaderId()).isEqualTo(1);
+
+          incident.start(3);
+          incident.await("the new copy leads", () -> incident.state().leader() == 3);
+        });
+  }
+
+  @Test
   void removalWhileAllAreDown_waitsForABrokerThatStartsAMomentLater() {
     play(
         incident -> {

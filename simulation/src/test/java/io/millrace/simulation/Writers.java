@@ -108,12 +108,15 @@ final class Writers {
     } else if (producer == null && choice == 0) {
       beginTransaction(leader);
     } else if (choice >= 6 && !keys.isEmpty()) {
-      String key = keys.removeFirst();
-      model.owed.askedToDelete(key);
-      append(leader, new RecordBatchBuilder(1 << 10), new Item(key, true), () -> {});
+      deleteKey(leader, keys.removeFirst());
     } else {
       write(leader, () -> {});
     }
+  }
+
+  void deleteKey(ReplicatedPartition leader, String key) {
+    model.owed.askedToDelete(key);
+    append(leader, new RecordBatchBuilder(1 << 10), new Item(key, true), () -> {});
   }
 
   private void deleteRecords(ReplicatedPartition leader) {

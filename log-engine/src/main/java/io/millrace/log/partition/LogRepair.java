@@ -33,9 +33,6 @@ final class LogRepair {
   /** Whether a reader checks a suspect offset. One at a time: each may wait long for the disk. */
   private final AtomicBoolean checking = new AtomicBoolean();
 
-  /** The append loop and the flush loop both write the mark. */
-  private final Object markLock = new Object();
-
   private CompletableFuture<Void> settling = CompletableFuture.completedFuture(null);
 
   LogRepair(SegmentedLog log, LogState state, LogHost host) {
@@ -96,39 +93,27 @@ final class LogRepair {
 
   /** Notes damage, and leaves its mark to the flush loop. */
   void damageFound(LogDamage damage) {
-    note(damage);
-    log.onFlushLoop(this::storeMark);
-  }
-
-  /** Notes damage, and returns once its mark is durable. */
-  void markNow(LogDamage damage) throws IOException {
-    note(damage);
-    storeMark();
-  }
-
-  private void note(LogDamage damage) {
     LOG.error(
         "flushed data is damaged partition={} reason={}. {}",
         state.id,
         damage.what(),
         LogDamage.remedy(state.id, state.segments.floor(damage.offset()).nextOffset()));
     state.damage = damage;
+    log.onFlushLoop(this::storeMark);
   }
 
   private void storeMark() throws IOException {
-    synchronized (markLock) {
-      LogDamage damage = state.damage;
-      if (damage == null) { // the damaged records were removed meanwhile
-        return;
-      }
-      // A new log may never have been flushed. With the mark but no id, it could not be opened
-      // again.
-      if (state.storage.exists(AtomicFile.join(state.directory(), PartitionMetadata.FILE))) {
-        PartitionMetadata.force(state.storage, state.directory());
-        state.storage.syncDirectory(state.directory());
-      }
-      damage.remember(state.storage, state.directory());
+    LogDamage damage = state.damage;
+    if (damage == null) { // the damaged records were removed meanwhile
+      return;
     }
+    // A new log may never have been flushed. With the mark but no id, it could not be opened
+    // again.
+    if (state.storage.exists(AtomicFile.join(state.directory(), PartitionMetadata.FILE))) {
+      PartitionMetadata.force(state.storage, state.directory());
+      state.storage.syncDirectory(state.directory());
+    }
+    damage.remember(state.storage, state.directory());
   }
 
   @Nullable MemoryRecords readFormer(long offset) {

@@ -741,18 +741,6 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
-  @Internal
-  @Override
-  public void truncateAsOutdated(long offset, String reason) {
-    onDisk("truncation", () -> repair.markNow(new LogDamage(logStartOffset(), reason)));
-    truncateTo(offset);
-    if (state.damage == null) { // Emptying the log removed the damage mark, which a rebuild needs.
-      markOutdated(reason);
-    } else {
-      takeOutOfService(reason);
-    }
-  }
-
   /**
    * Checks an offset again where a read failed: the log may have changed during the read. Any
    * thread.
