@@ -3,8 +3,10 @@ package io.millrace.simulation;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.kv.KvView;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,6 +29,18 @@ class ExcusesTest {
             excuse == Excuse.TOPIC_GIVEN_UP
                 ? "clusterRecovers"
                 : "nothingElseIsGone|noOffsetHasTwoValues");
+  }
+
+  @Test
+  void undeletedLogThatIsDestroyedBeforeAnyRead_countsAsHarmedSetAsideCopy() {
+    Consumer<Incident> refusal =
+        incident -> incident.life.model.refuse(Excuse.SET_ASIDE_COPY_HARMED);
+
+    Incident.play(SEED, ExcusesTest::undeletedLogIsRemoved);
+
+    assertThatThrownBy(
+            () -> Incident.play(SEED, refusal.andThen(ExcusesTest::undeletedLogIsRemoved)))
+        .hasMessageContaining("nothingElseIsGone");
   }
 
   private static Consumer<Incident> scenarioOf(Excuse excuse) {
@@ -80,6 +94,25 @@ class ExcusesTest {
     newestLogMissesTheRecovery(incident);
     incident.life.repair();
     incident.life.disasters.replaceDisk(incident.life.machine(2));
+  }
+
+  private static void undeletedLogIsRemoved(Incident incident) {
+    ClusterLife life = incident.life;
+    newestLogMissesTheRecovery(incident);
+    life.repair();
+    life.changes.undelete(life.changes.keptTopics().get(0).topicId(), "undeleted");
+    incident.await("the undelete", () -> life.image().topics().topic("undeleted") != null);
+    incident.pass(3);
+
+    life.machines.forEach(machine -> machine.hold(true));
+    for (Machine machine : life.machines) {
+      Machine.Copy copy = machine.copy();
+      for (int disk = 0; disk < copy.disks().size(); disk++) {
+        if (copy.disks().get(disk).logs().files().containsKey("undeleted-0")) {
+          new FileDamage(life, machine, copy, true, OptionalInt.of(disk)).removeLog("undeleted-0");
+        }
+      }
+    }
   }
 
   private static void restoredNodesTakeWrites(Incident incident) {

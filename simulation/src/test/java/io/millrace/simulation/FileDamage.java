@@ -2,6 +2,7 @@ package io.millrace.simulation;
 
 import io.millrace.log.LogDirectory;
 import io.millrace.log.partition.FlushUnit;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.history.MarkFile;
 import io.millrace.simulation.Invariants.Place;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -38,6 +40,7 @@ final class FileDamage {
 
   private final SimulatedCluster cluster;
   private final RecordModel model;
+  private final Copies copies;
   private final SplittableRandom random;
   private final Machine machine;
   private final Machine.Copy allDisks;
@@ -65,12 +68,25 @@ final class FileDamage {
    * @param wasClean whether the broker has closed its logs
    */
   FileDamage(ClusterLife life, Machine machine, Machine.Copy older, boolean wasClean) {
+    this(life, machine, older, wasClean, OptionalInt.empty());
+  }
+
+  /**
+   * @param chosenDisk the index of the disk to damage, or empty for a random one
+   */
+  FileDamage(
+      ClusterLife life,
+      Machine machine,
+      Machine.Copy older,
+      boolean wasClean,
+      OptionalInt chosenDisk) {
     this.cluster = life.cluster;
+    this.copies = life.copies;
     this.model = life.model;
     this.random = cluster.split();
     this.machine = machine;
     this.allDisks = machine.copy();
-    this.disk = random.nextInt(allDisks.disks().size());
+    this.disk = chosenDisk.orElseGet(() -> random.nextInt(allDisks.disks().size()));
     this.now = allDisks.disks().get(disk);
     this.older = older.disks().get(disk);
     // A full disk is offline, so a stop leaves its logs as a crash would.
@@ -78,8 +94,41 @@ final class FileDamage {
   }
 
   void apply() {
+    apply(this::damageAtRandom);
+  }
+
+  void removeLog(String log) {
+    apply(
+        () -> {
+          now.logs().files().remove(LogDirectory.CHECKPOINT_FILE);
+          remove(log);
+        });
+  }
+
+  private void apply(Runnable damage) {
     Machine.Copy before = machine.copy();
     machine.expectHarm(image -> tellModel(before));
+    Set<String> destroyed = keysInSegments();
+    damage.run();
+    destroyed.removeAll(keysInSegments());
+    model.destroyedCopies(destroyed);
+    machine.restore(allDisks);
+  }
+
+  private Set<String> keysInSegments() {
+    List<byte[]> segments = new ArrayList<>();
+    now.logs()
+        .files()
+        .forEach(
+            (path, bytes) -> {
+              if (bytes != null && path.endsWith(SegmentFiles.LOG)) {
+                segments.add(bytes);
+              }
+            });
+    return copies.keysIn(segments);
+  }
+
+  private void damageAtRandom() {
     Map<String, byte @Nullable []> files = now.logs().files();
     List<String> logs =
         files.keySet().stream().filter(path -> topicOf(files, path) != null).toList();
@@ -96,7 +145,6 @@ final class FileDamage {
     if (random.nextBoolean()) {
       damageOne(now.home(), older.home(), "");
     }
-    machine.restore(allDisks);
   }
 
   /** Puts the ids of topics back, as the manual says. Returns false if none needs that. */

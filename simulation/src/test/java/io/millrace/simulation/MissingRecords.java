@@ -5,8 +5,10 @@ import static io.millrace.simulation.Invariants.violated;
 import io.millrace.simulation.Invariants.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -29,6 +31,9 @@ final class MissingRecords {
   /** For each fault of a disk, accepts the keys that the disk had before. */
   private final List<Predicate<String>> struckDisks = new ArrayList<>();
 
+  /** A fault has destroyed a copy of these since they were last read. */
+  private final Set<String> withDestroyedCopy = new HashSet<>();
+
   private boolean hasFoundAny;
 
   MissingRecords(OwedRecords owed) {
@@ -44,11 +49,16 @@ final class MissingRecords {
   void read(Place place, String key) {
     hasFoundAny |= displaced.remove(key) != null;
     harmed.remove(key);
+    withDestroyedCopy.remove(key);
     lastRead.put(key, place);
   }
 
   void diskStruck(Predicate<String> hadKey) {
     struckDisks.add(hadKey);
+  }
+
+  void copiesDestroyed(Set<String> keys) {
+    withDestroyedCopy.addAll(keys);
   }
 
   /** The records that must be in a log that was set aside, with their former places. */
@@ -72,6 +82,7 @@ final class MissingRecords {
     }
     int destroyed = all.size();
     all.keySet().retainAll(displaced.keySet());
+    all.keySet().removeAll(withDestroyedCopy);
     all.keySet().removeIf(key -> struckDisks.stream().anyMatch(disk -> disk.test(key)));
     if (!all.isEmpty()) {
       throw violated("nothingElseIsGone", "no log has " + all);

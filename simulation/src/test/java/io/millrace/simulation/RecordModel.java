@@ -680,6 +680,16 @@ final class RecordModel {
   }
 
   /**
+   * A fault has removed these records from the segments of a disk. The topic of the harmed log does
+   * not show whose records they were, because an undelete gives a superseded log a new topic id.
+   */
+  void destroyedCopies(Set<String> keys) {
+    if (allowed.contains(Excuse.SET_ASIDE_COPY_HARMED)) {
+      missing.copiesDestroyed(keys);
+    }
+  }
+
+  /**
    * The quorum is lost, so the logs alone decide how each partition continues.
    *
    * @param wiped the brokers that have lost their disks
