@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.partition.LogDamage;
 import io.millrace.log.removal.InterruptedCopy;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
@@ -113,6 +114,27 @@ class LogCopyTest {
     logs.createCopy(ID, other(), LogConfig.DEFAULT);
   }
 
+  /** Nothing can compare the copy with its original while the original's directory is offline. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void unfinishedCopyThatLacksAnyOneFile_doesNotReplaceAnOfflineOriginal(int copied)
+      throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    write(logs.createCopy(ID, second.describe(), LogConfig.DEFAULT), copied);
+
+    for (String file : second.list(ID.directoryName())) {
+      abandon();
+      second.delete(ID.directoryName() + "/" + file);
+      restartWithOnly(second, first);
+
+      assertThatThrownBy(() -> logs.getOrCreate(ID, LogConfig.DEFAULT, false), "without %s", file)
+          .hasMessageContaining("may be in the offline directories");
+      restart();
+      assertThat(logs.getOrCreate(ID, LogConfig.DEFAULT, false).logEndOffset()).isEqualTo(3);
+      write(logs.createCopy(ID, second.describe(), LogConfig.DEFAULT), copied);
+    }
+  }
+
   /** After a rollback, an undelete would keep the mark, and a crash would then erase the log. */
   @Test
   void unfinishedCopyThatIsSetAside_losesItsMark() throws IOException {
@@ -125,7 +147,7 @@ class LogCopyTest {
 
     assertThat(disk.list("stray." + ID.topicId() + ".0-stray"))
         .contains("set-aside")
-        .doesNotContain(InterruptedCopy.MARK_FILE);
+        .doesNotContain(InterruptedCopy.MARK_FILE, LogDamage.FILE);
   }
 
   @ParameterizedTest

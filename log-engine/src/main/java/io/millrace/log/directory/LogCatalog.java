@@ -259,7 +259,7 @@ final class LogCatalog {
   }
 
   static boolean isCopy(LogStorage storage, String name) throws IOException {
-    return storage.exists(AtomicFile.join(name, InterruptedCopy.MARK_FILE));
+    return new InterruptedCopy(storage, name).isMarked();
   }
 
   /** Takes a copy into service as a log. */
@@ -267,8 +267,7 @@ final class LogCatalog {
     String name = copy.directory();
     try {
       PartitionMetadata.force(storage, name); // a copy without records may not be flushed yet
-      storage.delete(AtomicFile.join(name, InterruptedCopy.MARK_FILE));
-      storage.syncDirectory(name);
+      new InterruptedCopy(storage, name).unmark();
       storage.syncDirectory("");
       admit(copy); // the original stays until this has succeeded
     } catch (IOException e) {

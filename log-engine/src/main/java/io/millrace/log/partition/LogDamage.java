@@ -51,7 +51,9 @@ public record LogDamage(long offset, String what) {
   }
 
   /** Reads the recorded damage; null if there is none. */
-  static @Nullable LogDamage recall(LogStorage storage, String directory) throws IOException {
+  @Internal
+  public static @Nullable LogDamage recall(LogStorage storage, String directory)
+      throws IOException {
     byte[] bytes = AtomicFile.read(storage, AtomicFile.join(directory, FILE));
     if (bytes == null) {
       return null;
