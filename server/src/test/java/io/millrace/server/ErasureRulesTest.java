@@ -80,8 +80,8 @@ class ErasureRulesTest {
             "DirectoryOpener.removeErased", // the empty directory of an interrupted erasure
             "SetAsideLogs.moveBack", // the rest remove single files
             "DirectoryOpener.resumeFromLastStop",
-            "InterruptedCopy.setAside",
-            "LogCatalog.completeCopy",
+            "InterruptedCopy.unmark",
+            "SetAsideLogs.addWithoutId",
             "LogCatalog.setAsideOccupant",
             "LogCatalog.takeOutFrom",
             "LogCatalog.unmark");
