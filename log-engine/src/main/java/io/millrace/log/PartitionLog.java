@@ -202,18 +202,26 @@ public interface PartitionLog {
   }
 
   /**
-   * Copies the records from an offset on to a {@link SetAsideLog} with a new topic id. The caller
-   * must neither append nor truncate meanwhile.
+   * Copies a range of records to a {@link SetAsideLog} with a new topic id. The caller must neither
+   * append nor truncate meanwhile.
    *
+   * @param to exclusive
    * @param expiry null if the copy stays until someone purges it
    * @param isWanted ends the work when it turns false; asked on another thread
    * @return completes on any thread, when the copy is durable
    */
   @Internal
-  default CompletableFuture<Void> setAsideFrom(
-      long offset, SetAsideLog.@Nullable Expiry expiry, BooleanSupplier isWanted) {
+  default CompletableFuture<Void> setAside(
+      long from, long to, SetAsideLog.@Nullable Expiry expiry, BooleanSupplier isWanted) {
     return CompletableFuture.failedFuture(
         new LogStorageException(this + " cannot set records aside"));
+  }
+
+  /** Like {@link #setAside}, up to the end of the log. */
+  @Internal
+  default CompletableFuture<Void> setAsideFrom(
+      long offset, SetAsideLog.@Nullable Expiry expiry, BooleanSupplier isWanted) {
+    return setAside(offset, logEndOffset(), expiry, isWanted);
   }
 
   /** Empties the log and restarts it at an offset given by the leader. */

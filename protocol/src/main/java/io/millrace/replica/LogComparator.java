@@ -1,5 +1,7 @@
 package io.millrace.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.api.Internal;
 import java.util.Collection;
 import java.util.Comparator;
@@ -7,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * The only comparison of logs. Elections, recoveries, undeletes and duplicates all use it.
@@ -44,6 +47,17 @@ public final class LogComparator {
         .max(ORDER)
         .ifPresent(highest -> ranks.values().removeIf(rank -> !rank.equals(highest)));
     return ranks.keySet();
+  }
+
+  /**
+   * Chooses the replicas that may be in sync together, from some whose logs are equally good.
+   * In-sync replicas adopt their leader's start unchecked, but a later start may hide lost records.
+   * So a log that starts earlier stays out of sync until it has set those records aside.
+   */
+  public static <K> List<K> withLatestStart(List<K> equals, Map<K, LogExtent> logs) {
+    ToLongFunction<K> start = key -> requireNonNull(logs.get(key)).start();
+    long latest = equals.stream().mapToLong(start).max().orElse(0);
+    return equals.stream().filter(key -> start.applyAsLong(key) == latest).toList();
   }
 
   /** Whether the first log is better than the second, if there are no others. */

@@ -42,6 +42,12 @@ public record LogExtent(
         end, lastEpoch, lastEpochStart, Math.min(highWatermark, end), start, earlierEpochs, intact);
   }
 
+  /** The same log, with the first offset that it would serve. */
+  public LogExtent startingAt(long start) {
+    return new LogExtent(
+        end, lastEpoch, lastEpochStart, highWatermark, start, earlierEpochs, intact);
+  }
+
   /** A copy with a high watermark of 0, for a log whose high watermark cannot be trusted. */
   public LogExtent withoutHighWatermark() {
     return new LogExtent(end, lastEpoch, lastEpochStart, 0, start, earlierEpochs, intact);

@@ -113,6 +113,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** The permit for a truncation that has had to wait. It can outlast several fetches. */
   private @Nullable Permit permit;
 
+  /** The copy of the records that the leader may have skipped. It can outlast several fetches. */
+  private @Nullable CompletableFuture<Void> skippedCopy;
+
+  /** The first offset that this role has restored from its former segments. */
+  private long ownCopyStart = Long.MAX_VALUE;
+
   private record Permit(long from, long logEnd, CompletableFuture<Void> granted) {}
 
   /** Completes when the last truncation is durable. An earlier append would wait for the disk. */
@@ -184,6 +190,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.state = before.state;
     this.beingFilled = before.beingFilled;
     this.copiesFromStart = before.copiesFromStart;
+    this.ownCopyStart = before.ownCopyStart;
     this.mayLackReplacedRecords = before.mayLackReplacedRecords;
   }
 
@@ -335,7 +342,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         giveUp(data);
         return;
       }
-      if (data.outOfRange() || hasSkippedRecords(data)) {
+      if (data.outOfRange()) {
         if (!restartAt(data.logStartOffset(), missesTombstones(data))) {
           return;
         }
@@ -374,8 +381,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /**
    * Whether the leader may have skipped lost records that this log still has. A leader checks its
    * replicas before it skips any, but not a log that returns later after a move, a restore or a
-   * recovery. An unclean election alone brings back no log, and must not cost a second copy of each
-   * replica that has missed a round of retention.
+   * recovery. An unclean election alone brings back no log, and must not keep what retention has
+   * deleted while a replica was away.
    */
   private boolean hasSkippedRecords(FetchedData data) {
     boolean followsElection = state.loss().uncleanEpoch() == state.loss().lastUncleanEpoch();
@@ -447,6 +454,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     if (data.logStartOffset() == appendedEnd
         && mustStartAgain()
         && !restartAt(appendedEnd, false)) {
+      return false;
+    }
+    if (hasSkippedRecords(data) && !mayRemoveBefore(data.logStartOffset())) {
       return false;
     }
     if (pausedForSpace(data)) {
@@ -559,6 +569,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
                 + from
                 + ", and this replica has no intact copy");
       } else if (append(own)) {
+        ownCopyStart = Math.min(ownCopyStart, from);
         LOG.info(
             "restored records from former segments, because the leader cannot read them"
                 + " partition={} from={} to={} leader={}",
@@ -586,18 +597,40 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     if (asked == null || asked.from() > offset || asked.logEnd() != appendedEnd) {
       asked = new Permit(offset, appendedEnd, askForPermit(offset));
     }
-    if (!asked.granted().isDone()) {
-      permit = asked;
-      fetchAgainAfter(asked);
+    boolean isDone = asked.granted().isDone();
+    permit = isDone ? null : asked;
+    String range = "from offset " + offset + " on";
+    if (!isDone) {
+      fetchAgainAfter(asked.granted(), range);
+    }
+    return isDone
+        && hasSucceeded(asked.granted(), range, ErasureGate.expiryFrom(offset, log, state));
+  }
+
+  /**
+   * Like {@link #mayRemoveFrom}, for the records before the leader's start. One copy is enough,
+   * because a leader skips no records that a fetching replica still has.
+   */
+  private boolean mayRemoveBefore(long leadersStart) {
+    if (skippedCopy == null) {
+      skippedCopy = ErasureGate.permitSkip(log, leadersStart, this::isFollowing);
+    }
+    String range = "before offset " + leadersStart;
+    if (!skippedCopy.isDone()) {
+      fetchAgainAfter(skippedCopy, range);
       return false;
     }
-    permit = null;
-    Throwable failure =
-        asked.granted().handle(TaskFailures.reportingBugs((done, cause) -> cause)).join();
+    return hasSucceeded(skippedCopy, range, null);
+  }
+
+  /** After a failed copy, the whole log is set aside with this expiry. */
+  private boolean hasSucceeded(
+      CompletableFuture<Void> copy, String range, @Nullable Expiry expiry) {
+    Throwable failure = copy.handle(TaskFailures.reportingBugs((done, cause) -> cause)).join();
     if (failure != null) {
-      refuse("cannot set aside the records from offset " + offset + " on: " + failure.getMessage());
+      refuse("cannot set aside the records " + range + ": " + failure.getMessage());
       if (!isCandidate()) { // a candidate soon falls out of sync
-        giveUpLog.accept(ErasureGate.expiryFrom(offset, log, state));
+        giveUpLog.accept(expiry);
       }
     }
     return failure == null;
@@ -615,17 +648,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    * Fetches again as soon as the records are set aside. Producers may be waiting for this replica,
    * so a short wait must not cost the backoff of a refused fetch.
    */
-  private void fetchAgainAfter(Permit asked) {
+  private void fetchAgainAfter(CompletableFuture<Void> copy, String range) {
     EventLoop.Timer tooLong =
         loop.schedule(
             () ->
                 refuse(
-                    "still setting aside the records from offset %s on, which leader %s lacks"
-                        .formatted(asked.from(), leaderId)),
+                    "still setting aside the records %s, which leader %s lacks"
+                        .formatted(range, leaderId)),
             PERMIT_WAIT_NANOS);
-    asked
-        .granted()
-        .whenCompleteAsync(
+    copy.whenCompleteAsync(
             (done, failure) -> {
               tooLong.cancel();
               tellUnlessClosed();
@@ -677,20 +708,22 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       refuse("leader reported divergence at " + leaders + " but the log ends at " + appendedEnd);
       return true;
     }
-    if (!mayRemoveFrom(to)) {
-      return false;
-    }
-    if (to <= log.lostStartEnd()) {
-      giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
-      return false;
-    }
-    if (log.logStartOffset() < to && to < log.compactedEnd()) {
+    // Records that came from the former segments are truncated: a rebuild would restore them again.
+    boolean wasFetched = to < ownCopyStart;
+    if (wasFetched && log.logStartOffset() < to && to < log.compactedEnd()) {
       // Compaction may have removed earlier records in favor of the diverging ones. The log stays
       // whole, because an unclean election can choose it before it is rebuilt.
       giveUp(
           "this log was compacted up to offset %s, but the log of leader %s differs from offset %s"
                   .formatted(log.compactedEnd(), leaderId, to)
               + " on. Was there an unclean election or a restore?");
+      return false;
+    }
+    if (!mayRemoveFrom(to)) {
+      return false;
+    }
+    if (to <= log.lostStartEnd()) {
+      giveUp("this log lacks its oldest segments, and the leader's log differs from offset " + to);
       return false;
     }
     if (to < log.highWatermark()) {

@@ -25,6 +25,7 @@ import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import io.millrace.replication.follower.FetchedData;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -697,29 +698,14 @@ class FollowerPartitionTest {
   @Test
   void failedStart_isReported_soThatItIsRetried() {
     boolean[] breaks = {true};
-    PartitionLog log =
-        (PartitionLog)
-            Proxy.newProxyInstance(
-                PartitionLog.class.getClassLoader(),
-                new Class<?>[] {PartitionLog.class},
-                (proxy, method, args) -> {
-                  if (breaks[0] && method.getName().equals("truncateTo")) {
-                    throw new OutOfMemoryError("of the test");
-                  }
-                  return method.invoke(node.log, args);
-                });
     FollowerPartition follower =
-        new FollowerPartition(
-            log,
-            node.partition.tier(),
-            new PartitionWaiters(log),
-            new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 3, 0),
-            1,
-            0,
-            node.clock,
-            new CopyProgress(1 << 20, () -> false),
-            (role, purpose) -> {},
-            expiry -> {});
+        followerOf(
+            (proxy, method, args) -> {
+              if (breaks[0] && method.getName().equals("truncateTo")) {
+                throw new OutOfMemoryError("of the test");
+              }
+              return method.invoke(node.log, args);
+            });
 
     assertThatThrownBy(() -> follower.start(listener)).isInstanceOf(OutOfMemoryError.class);
     assertThat(refusals).hasSize(1);
@@ -740,6 +726,58 @@ class FollowerPartitionTest {
 
     assertThat(refusals).singleElement().asString().contains("divergence");
     assertThat(node.log.logEndOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void divergingRecordsFromFormerSegments_areTruncated_andCauseNoFurtherRebuild() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    node.append.execute(() -> node.log.reconfigure(node.logConfig));
+    node.runAll();
+    FollowerPartition follower =
+        followerOf(
+            (proxy, method, args) ->
+                method.getName().equals("readFormer")
+                    ? batch((long) args[0], 2, "own")
+                    : method.invoke(node.log, args));
+    follower.start(listener);
+    node.runAll();
+    for (int offset : List.of(0, 2)) { // the gap shows that the leader has compacted its log
+      follower.take(data(batch(offset, 2, "a"), 9), listener);
+      node.runAll();
+      follower.onDurable();
+    }
+    for (int batch = 0; batch < 2; batch++) {
+      follower.takeOwnCopy(listener);
+      node.runAll();
+      follower.onDurable();
+    }
+    assertThat(refusals).isEmpty();
+    assertThat(node.log.compactedEnd()).isEqualTo(9);
+
+    takeAfterSettingAside(
+        follower, new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(2, 4), false));
+
+    assertThat(node.log.damage()).isNull();
+    assertThat(last().fetchOffset()).isEqualTo(4);
+  }
+
+  /** An in-sync follower of an empty log, whose calls go through a handler. */
+  private FollowerPartition followerOf(InvocationHandler calls) {
+    PartitionLog log =
+        (PartitionLog)
+            Proxy.newProxyInstance(
+                PartitionLog.class.getClassLoader(), new Class<?>[] {PartitionLog.class}, calls);
+    return new FollowerPartition(
+        log,
+        node.partition.tier(),
+        new PartitionWaiters(log),
+        new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 3, 0),
+        1,
+        0,
+        node.clock,
+        new CopyProgress(1 << 20, () -> false),
+        (role, purpose) -> {},
+        expiry -> {});
   }
 
   @Test

@@ -73,7 +73,7 @@ class ErasureRulesTest {
         .containsExactlyInAnyOrder(
             "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
             "FormerSegmentsReview.settle", // segments whose records the rebuilt log has again
-            "TailCopy.step", // its own unfinished copy
+            "RangeCopy.step", // its own unfinished copy
             "Salvage.run", // the same
             "FileProbe.canCreateFiles", // its own empty files
             "SetAsideLogs.removePlaceholder", // a placeholder without records

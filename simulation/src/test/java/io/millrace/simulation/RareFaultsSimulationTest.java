@@ -278,18 +278,22 @@ class RareFaultsSimulationTest {
         });
   }
 
-  @Test
-  void movedLog_isKept_ifARecoveryMakesItFollowASuccessorThatSkippedItsFirstSegment() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void movedLog_isKept_ifARecoveryMakesItFollowASuccessorThatSkippedItsFirstSegment(int writes) {
     play(
         incident -> {
           KvView backup = skipFirstSegmentAfterAMove(incident);
-          incident.write(1);
+          long skipped = incident.leader().log().logStartOffset();
+          incident.write(writes);
           incident.life.loseLeader();
           incident.life.machines.forEach(machine -> machine.hold(false));
           incident.life.disasters.recoverAndCheckNames(backup, false, Set.of(), Set.of());
           incident.await("both replicas in sync", () -> incident.state().isr().size() == 2);
 
-          assertThat(incident.life.machine(1).node.setAsideLogs()).hasSize(1);
+          assertThat(incident.life.machine(1).node.setAsideLogs())
+              .singleElement()
+              .satisfies(log -> assertThat(log.endOffset()).isEqualTo(skipped));
         });
   }
 

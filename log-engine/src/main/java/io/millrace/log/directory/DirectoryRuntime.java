@@ -26,7 +26,7 @@ import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PacedRead;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.removal.FileShrinker;
-import io.millrace.log.removal.TailCopy;
+import io.millrace.log.removal.RangeCopy;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.DiskWork;
@@ -298,11 +298,12 @@ final class DirectoryRuntime implements LogHost, SpaceWatch.Directory {
   }
 
   @Override
-  public CompletableFuture<Void> setAsideFrom(
-      SegmentedLog log, long offset, @Nullable Expiry expiry, BooleanSupplier isWanted) {
-    return new TailCopy(
+  public CompletableFuture<Void> setAside(
+      SegmentedLog log, long from, long to, @Nullable Expiry expiry, BooleanSupplier isWanted) {
+    return new RangeCopy(
             log,
-            offset,
+            from,
+            to,
             expiry,
             () -> isOnline() && !stopped && isWanted.getAsBoolean(),
             storage,

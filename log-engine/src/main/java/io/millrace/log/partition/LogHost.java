@@ -65,10 +65,10 @@ public interface LogHost {
    */
   void onFlushLoop(DiskWork work);
 
-  /** See {@link SegmentedLog#setAsideFrom}. */
+  /** See {@link SegmentedLog#setAside}. */
   @Internal
-  default CompletableFuture<Void> setAsideFrom(
-      SegmentedLog log, long offset, @Nullable Expiry expiry, BooleanSupplier isWanted) {
+  default CompletableFuture<Void> setAside(
+      SegmentedLog log, long from, long to, @Nullable Expiry expiry, BooleanSupplier isWanted) {
     return CompletableFuture.failedFuture(
         new LogStorageException(this + " cannot set records aside"));
   }

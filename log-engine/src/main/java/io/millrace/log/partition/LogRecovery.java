@@ -257,7 +257,8 @@ public final class LogRecovery {
     List<LeaderEpochs.Start> epochs = log.epochs().starts();
     long lastEpochStart = epochs.isEmpty() ? log.logEnd() : epochs.get(epochs.size() - 1).offset();
     return LogExtent.endingAt(log.epochs().latest(), end, isIntact)
-        .with(lastEpochStart, log.highWatermark());
+        .with(lastEpochStart, log.highWatermark())
+        .startingAt(log.logStart());
   }
 
   /**

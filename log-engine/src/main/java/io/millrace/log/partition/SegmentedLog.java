@@ -401,14 +401,14 @@ public final class SegmentedLog implements PartitionLog {
    */
   @Deprecated
   public CompletableFuture<Void> setAsideFrom(long offset, BooleanSupplier isWanted) {
-    return host.setAsideFrom(this, offset, null, isWanted);
+    return setAsideFrom(offset, null, isWanted);
   }
 
   @Internal
   @Override
-  public CompletableFuture<Void> setAsideFrom(
-      long offset, @Nullable Expiry expiry, BooleanSupplier isWanted) {
-    return host.setAsideFrom(this, offset, expiry, isWanted);
+  public CompletableFuture<Void> setAside(
+      long from, long to, @Nullable Expiry expiry, BooleanSupplier isWanted) {
+    return host.setAside(this, from, to, expiry, isWanted);
   }
 
   @Internal

@@ -126,13 +126,14 @@ record NewestLogRule(
 
   private Choice choose(Uuid topicId, PartitionImage old) {
     Map<Integer, LogEnd> ends = LogEnd.withInferredEpochs(ends(topicId, old.partition()));
+    Map<Integer, LogExtent> extents = extents(topicId, old.partition());
     List<Integer> winners =
-        List.copyOf(
-            LogComparator.best(
-                BestCopyRule.withoutOverruledHighWatermarks(
-                    old, extents(topicId, old.partition()))));
+        List.copyOf(LogComparator.best(BestCopyRule.withoutOverruledHighWatermarks(old, extents)));
     LogEnd newest = winners.isEmpty() ? LogEnd.EMPTY : requireNonNull(ends.get(winners.get(0)));
-    List<Integer> best = alike(winners, topicId, old);
+    List<Integer> alike = alike(winners, topicId, old);
+    // The replicas of a tiered partition keep different amounts on their disks.
+    List<Integer> best =
+        old.remote().hasRecords() ? alike : LogComparator.withLatestStart(alike, extents);
     List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));
     List<Integer> unknown = those(without, id -> mayHaveMore(id, topicId, old.partition()));
     List<Integer> empty = those(without, id -> !unknown.contains(id));

@@ -126,7 +126,8 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
   static List<Integer> withBestLog(List<Integer> replicas, Map<Integer, LogExtent> logs) {
     Map<Integer, LogExtent> ends = new HashMap<>(logs);
     ends.keySet().retainAll(replicas);
-    return replicas.stream().filter(LogComparator.best(ends)::contains).toList();
+    return LogComparator.withLatestStart(
+        replicas.stream().filter(LogComparator.best(ends)::contains).toList(), ends);
   }
 
   private Result check(String name, MetadataImage image, DecisionContext context) {

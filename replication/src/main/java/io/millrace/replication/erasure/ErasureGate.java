@@ -141,6 +141,17 @@ public final class ErasureGate {
         : CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * Completes when a replica may remove its records before the leader's start, because they are set
+   * aside. They were committed, so they stay until a purge.
+   *
+   * @param isWanted false when the replica's role has ended
+   */
+  public static CompletableFuture<Void> permitSkip(
+      PartitionLog log, long leadersStart, BooleanSupplier isWanted) {
+    return log.setAside(log.logStartOffset(), leadersStart, null, isWanted);
+  }
+
   /** Lets a replica start again at offset 0 if its log has no records left. */
   public static void permitTruncationOfEmptyLog(PartitionLog log) {
     if (log.logStartOffset() < log.logEndOffset()) {

@@ -164,7 +164,8 @@ public final class LogInventory {
     // An empty log may still know the epoch of the offset before its end.
     long start = Math.min(log.logStartOffset(), epoch < 0 ? end : end - 1);
     return LogExtent.endingAt(epoch, end, log.damage() == null && end == log.logEndOffset())
-        .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark());
+        .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark())
+        .startingAt(log.logStartOffset());
   }
 
   private static long newestMs(PartitionLog log) {

@@ -23,13 +23,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the end of a log to a log that is set aside, before a truncation. It works in small steps,
- * so that other work on the disk goes on. The copy has only segments; the recovery at an undelete
- * builds the other files.
+ * Copies records to a log that is set aside, before their own log removes them. It works in small
+ * steps, so that other work on the disk goes on. The copy has only segments; the recovery at an
+ * undelete builds the other files.
  */
 @ConfinedTo("the flush loop")
 @Internal
-public final class TailCopy {
+public final class RangeCopy {
 
   private static final int STEP_BYTES = 1 << 20;
   private static final long SMALL_BYTES = 16 << 20;
@@ -56,9 +56,10 @@ public final class TailCopy {
   private long segmentBase;
   private long segmentBytes;
 
-  public TailCopy(
+  public RangeCopy(
       SegmentedLog log,
       long from,
+      long to,
       @Nullable Expiry expiry,
       BooleanSupplier isWanted,
       LogStorage storage,
@@ -74,7 +75,7 @@ public final class TailCopy {
     this.disk = disk;
     this.setAside = setAside;
     this.next = Math.max(from, log.lostStartEnd());
-    this.end = log.logEndOffset();
+    this.end = Math.min(to, log.logEndOffset());
     this.directory = LogEraser.unrelatedDeletedName(log.id(), log.id().toString(), clock);
   }
 
@@ -106,7 +107,7 @@ public final class TailCopy {
     }
   }
 
-  /** Returns false at the end of the log. */
+  /** Returns false at the end of the range. */
   private boolean copyMore() throws IOException {
     long from = Math.max(next, log.logStartOffset());
     if (from >= end) {
@@ -162,7 +163,9 @@ public final class TailCopy {
   private void requireRoom(long from) throws IOException {
     long estimate =
         (long)
-            ((double) log.sizeInBytes() * (end - from) / Math.max(1, end - log.logStartOffset()));
+            ((double) log.sizeInBytes()
+                * (end - from)
+                / Math.max(1, log.logEndOffset() - log.logStartOffset()));
     long reserve = estimate <= SMALL_BYTES ? 0 : space.reserveBytes();
     long usable = Math.max(0, storage.usableBytes() - reserve);
     if (usable / 2 < estimate) {
