@@ -37,6 +37,7 @@ final class LockFreeReplicaTest {
           "RemoteReader.load",
           "RemoteReader.read",
           // A follower removes records, or starts again
+          "FollowerPartition.mayRemoveBefore",
           "FollowerPartition.mayRemoveFrom",
           "FollowerPartition.skipUploaded",
           "FollowerPartition.restartAt",
