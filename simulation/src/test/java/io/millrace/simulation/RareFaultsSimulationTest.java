@@ -298,6 +298,28 @@ class RareFaultsSimulationTest {
   }
 
   @Test
+  void movedLog_isKept_ifAnUndeleteMakesItFollowASuccessorThatSkippedItsFirstSegment() {
+    play(
+        incident -> {
+          KvView beforeTheTopic = incident.life.store();
+          skipFirstSegmentAfterAMove(incident);
+          long skipped = incident.leader().log().logStartOffset();
+          incident.life.loseLeader();
+          incident.life.machines.forEach(machine -> machine.hold(false));
+          incident.life.disasters.recoverAndCheckNames(beforeTheTopic, false, Set.of(), Set.of());
+          incident.life.repair();
+
+          incident.life.changes.keptTopics().forEach(incident.life.changes::undeleteUnderNewName);
+
+          incident.await(
+              "a copy of the skipped records",
+              () ->
+                  incident.life.machine(1).node.setAsideLogs().stream()
+                      .anyMatch(log -> log.endOffset() == skipped));
+        });
+  }
+
+  @Test
   void movedLog_isKept_ifItsSuccessorHasDamageThatNobodyHasRead() {
     play(
         incident -> {

@@ -156,7 +156,7 @@ record NewestLogRule(
     List<Integer> bestLeft =
         newest.equals(LogEnd.EMPTY) && !unknown.isEmpty()
             ? unknown
-            : best.isEmpty() ? replicas : best;
+            : alike.isEmpty() ? replicas : alike;
     return new Choice(next(old, replicas, bestLeft, empty, true), end);
   }
 

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.replica.LogComparator;
 import io.millrace.replica.LogExtent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,17 +111,21 @@ public record AdoptTopic(
       LogEnd newest = Collections.max(ends.values());
       List<Integer> replicas = new ArrayList<>(ends.keySet());
       Collections.rotate(replicas, -index); // spreads the preferred leaders
-      List<Integer> isr =
+      boolean mayLackRecords =
+          ends.values().stream().anyMatch(end -> end.offset() < 0)
+              || !(hasNewId || logs.containsKey(index));
+      List<Integer> best =
           logs.containsKey(index)
               ? UndeleteTopic.withBestLog(replicas, extentsOf(index))
               : replicas;
+      List<Integer> isr =
+          mayLackRecords || !logs.containsKey(index)
+              ? best
+              : LogComparator.withLatestStart(best, extentsOf(index));
       int epoch = Math.max(firstEpoch, newest.epoch());
       var state =
           new PartitionImage(index, replicas, isr, PartitionImage.NO_LEADER, epoch, 0)
               .withLoss(hasNewId ? Loss.NONE : Loss.NONE.possibleBefore(firstEpoch));
-      boolean mayLackRecords =
-          ends.values().stream().anyMatch(end -> end.offset() < 0)
-              || !(hasNewId || logs.containsKey(index));
       partitions.add(mayLackRecords ? state.asLost(isr) : state);
     }
     Map<Integer, Uuid> directories = new HashMap<>();

@@ -126,8 +126,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
   static List<Integer> withBestLog(List<Integer> replicas, Map<Integer, LogExtent> logs) {
     Map<Integer, LogExtent> ends = new HashMap<>(logs);
     ends.keySet().retainAll(replicas);
-    return LogComparator.withLatestStart(
-        replicas.stream().filter(LogComparator.best(ends)::contains).toList(), ends);
+    return replicas.stream().filter(LogComparator.best(ends)::contains).toList();
   }
 
   private Result check(String name, MetadataImage image, DecisionContext context) {

@@ -83,6 +83,7 @@ final class SetAsideLogsHandler {
         .endOffset(end.endOffset())
         .epochStart(extent.lastEpochStart())
         .highWatermark(extent.highWatermark())
+        .startOffset(extent.start())
         .build();
   }
 }

@@ -183,7 +183,8 @@ record SetAsideSurvey(Map<Integer, DescribeKeptLogsResponse> answers, Set<Intege
 
   /** A broker of release 1.3.0 sends no high watermark, so its log is never a dead end. */
   private static LogExtent extentOf(KeptLog log) {
-    LogExtent end = LogExtent.endingAt(log.epoch(), log.endOffset(), true);
+    LogExtent end =
+        LogExtent.endingAt(log.epoch(), log.endOffset(), true).startingAt(log.startOffset());
     return log.highWatermark() >= 0 ? end.with(log.epochStart(), log.highWatermark()) : end;
   }
 
