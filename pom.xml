@@ -87,7 +87,7 @@
     <simulation.jit.level>1</simulation.jit.level>
     <!-- Verifying bytecode is a sixth of a short run. Nodes that tests start with the launcher's own options still do it. -->
     <test.jvm.options>-ea -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
-    <!-- CI asks for huge pages, which only Linux has. -->
+    <!-- The profile "linux" changes this. -->
     <test.jvm.pages/>
     <!-- The profiles "thorough" and "coverage" change these. -->
     <excluded.tags>thorough</excluded.tags>
@@ -630,6 +630,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Huge pages spare each new JVM most of its page faults. Only Linux has this option. -->
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
+      </properties>
     </profile>
     <!-- For .ci/lint, which runs it in this project only. -->
     <profile>
