@@ -299,18 +299,31 @@ final class Operator {
     if (!model.mayGiveUp()) {
       return;
     }
-    IntPredicate isRepaired =
-        StoreOperator.isTiered(life.image(), topic.name())
-            ? life.storeOperator.orElseThrow().repairedPartitions(topic.name())
-            : partition -> true;
-    for (PartitionImage state : topic.partitions()) {
-      Map<Integer, Content> replicas = read(topic, state);
-      if (replicas != null && isRepaired.test(state.partition())) {
-        model.check(new Place(topic.id(), state.partition()), topic.name(), replicas);
-      }
-    }
+    readRepaired(topic)
+        .forEach(
+            (partition, replicas) ->
+                model.check(new Place(topic.id(), partition), topic.name(), replicas));
     hasGivenUp |= !model.mayBePurged(topic.id());
     life.changes.giveUp(topic);
+  }
+
+  /** The replicas of each partition that agrees with the store and can be read. */
+  Map<Integer, Map<Integer, Content>> readRepaired(TopicImage topic) {
+    IntPredicate isRepaired = partition -> true;
+    if (StoreOperator.isTiered(life.image(), topic.name())) {
+      isRepaired = life.storeOperator.orElseThrow().repairedPartitions(topic.name());
+      // A repair begins a new leader epoch. Its partition would otherwise go unchecked.
+      cluster.time().runFor(4 * STEP);
+    }
+    Map<Integer, Map<Integer, Content>> partitions = new TreeMap<>();
+    for (PartitionImage before : topic.partitions()) {
+      PartitionImage state = life.image().topics().partition(topic.id(), before.partition());
+      Map<Integer, Content> replicas = state == null ? null : read(topic, state);
+      if (replicas != null && isRepaired.test(before.partition())) {
+        partitions.put(before.partition(), replicas);
+      }
+    }
+    return partitions;
   }
 
   /**
@@ -415,10 +428,14 @@ final class Operator {
     return true;
   }
 
-  /** Null unless all replicas are in sync and can be read. */
-  private @Nullable Map<Integer, Content> read(TopicImage topic, PartitionImage state) {
+  /**
+   * Null unless the leader serves, and all replicas are in sync and can be read. Until the leader
+   * serves, its log may end before the uploads, so its end says nothing about the others.
+   */
+  @Nullable Map<Integer, Content> read(TopicImage topic, PartitionImage state) {
     ReplicatedPartition leader = cluster.replica(state.leader(), topic.id(), state.partition());
     if (leader == null
+        || !leader.leads(state.leaderEpoch())
         || state.reassignment() != null
         || !state.isr().containsAll(state.replicas())) {
       return null;
