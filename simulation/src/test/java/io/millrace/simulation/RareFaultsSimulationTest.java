@@ -43,6 +43,31 @@ class RareFaultsSimulationTest {
   }
 
   @Test
+  void openTransactionOfDeletedRecords_stopsOnlyTheCompactionOfOlderReplicas() {
+    play(
+        incident -> {
+          incident.create(1, 1);
+          incident.configure("internal.segment.bytes", "900");
+          incident.life.writers.beginTransaction(incident.leader());
+          incident.write(2);
+          incident.life.writers.deleteRecords(incident.leader(), 2);
+          var move = AlterPartitionReassignments.Change.move(Incident.TOPIC, 0, List.of(1, 2));
+          incident.ask(
+              new AlterPartitionReassignments(List.of(move), true),
+              () -> incident.state().isr().size() == 2);
+
+          incident.life.writers.deleteKey(incident.leader(), "k3");
+          incident.write(30);
+          incident.configure("cleanup.policy", "compact");
+          var copy = incident.life.cluster.replica(2, incident.topic().id(), 0).log();
+          incident.await("the copy is compacted", () -> copy.compactedEnd() > 3);
+
+          assertThat(incident.leader().log().lastStableOffset()).isEqualTo(2);
+          assertThat(copy.lastStableOffset()).isEqualTo(copy.highWatermark());
+        });
+  }
+
+  @Test
   void epochOfTwoHistories_leavesNoReplicaInSyncWithOtherRecords() {
     play(
         incident -> {

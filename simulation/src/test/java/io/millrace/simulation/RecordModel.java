@@ -894,7 +894,7 @@ final class RecordModel {
         || (replicas.stream()
                 .anyMatch(
                     one -> one.waitsForDeletedRecords() || waitsForRecordDeletedIn(replicas, one))
-            && replicas.stream().map(this::untrimmedItems).distinct().count() == 1);
+            && replicas.stream().map(this::newestValues).distinct().count() == 1);
   }
 
   /** Whether the deletion of an open transaction's first record has reached only other replicas. */
@@ -905,10 +905,22 @@ final class RecordModel {
         && replicas.stream().anyMatch(other -> !other.items.containsKey(waiting.stableEnd));
   }
 
-  private Map<Long, Item> untrimmedItems(Content content) {
-    Map<Long, Item> items = new HashMap<>(content.items);
-    items.values().removeIf(item -> owed.mayBeTrimmed(item.key));
-    return items;
+  /**
+   * The offsets of the values that a reader ends up with once no transaction is open. The other
+   * records can differ, because an open transaction stops the compaction of only some replicas.
+   */
+  private Map<String, Long> newestValues(Content content) {
+    Map<String, Long> offsets = new HashMap<>();
+    content.items.forEach(
+        (offset, item) -> {
+          if (item.isTombstone) {
+            offsets.remove(item.key);
+          } else {
+            offsets.put(item.key, offset);
+          }
+        });
+    offsets.keySet().removeIf(key -> owed.mayBeTrimmed(key) || owed.isAborted(key));
+    return offsets;
   }
 
   /** A DeleteRecords request that has failed may have reached only some replicas. */

@@ -140,7 +140,7 @@ final class Writers {
             });
   }
 
-  private void beginTransaction(ReplicatedPartition leader) {
+  void beginTransaction(ReplicatedPartition leader) {
     String key = "k" + ++count;
     long producer = FIRST_PRODUCER_ID + count;
     model.owed.neverCommitted(key);
