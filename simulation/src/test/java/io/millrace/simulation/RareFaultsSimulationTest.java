@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.simulated.SimulatedStorage;
@@ -59,7 +60,8 @@ class RareFaultsSimulationTest {
           incident.life.writers.deleteKey(incident.leader(), "k3");
           incident.write(30);
           incident.configure("cleanup.policy", "compact");
-          var copy = incident.life.cluster.replica(2, incident.topic().id(), 0).log();
+          var copy =
+              requireNonNull(incident.life.cluster.replica(2, incident.topic().id(), 0)).log();
           incident.await("the copy is compacted", () -> copy.compactedEnd() > 3);
 
           assertThat(incident.leader().log().lastStableOffset()).isEqualTo(2);
