@@ -50,9 +50,9 @@ public final class LogComparator {
   }
 
   /**
-   * Chooses the replicas that may be in sync together, from some whose logs are equally good.
-   * In-sync replicas adopt their leader's start unchecked, but a later start may hide lost records.
-   * So a log that starts earlier stays out of sync until it has set those records aside.
+   * Of several replicas with equally good logs, returns those that may be in sync together. In-sync
+   * replicas adopt their leader's start unchecked, but a later start may hide lost records. So a
+   * log that starts earlier stays out of sync until it has set those records aside.
    */
   public static <K> List<K> withLatestStart(List<K> equals, Map<K, LogExtent> logs) {
     ToLongFunction<K> start = key -> requireNonNull(logs.get(key)).start();
