@@ -56,11 +56,21 @@ final class Copies {
               gone.remove(key);
             }
           });
+      // The copy of an unfinished move relies on its original.
+      otherDisksBeside(disk).forEach(other -> gone.removeAll(other.outsideUnfinishedCopies(gone)));
       inStore(
           gone::contains,
           (key, name) -> reliedOn.computeIfAbsent(name, any -> new HashSet<>()).add(key));
     }
     onErased.accept(path, keys);
+  }
+
+  private List<DiskRecords> otherDisksBeside(DiskRecords disk) {
+    return disks.values().stream()
+        .filter(own -> own.contains(disk))
+        .flatMap(List::stream)
+        .filter(other -> !other.equals(disk))
+        .toList();
   }
 
   private void objectErased(String name, byte[] bytes) {

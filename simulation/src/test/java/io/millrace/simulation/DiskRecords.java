@@ -1,6 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.removal.InterruptedCopy;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
 import java.util.HashMap;
@@ -128,6 +129,29 @@ final class DiskRecords implements SimulatedStorage.Observer {
                 (key, at) -> found.accept(key, disk.describe() + "/" + path));
           }
         });
+  }
+
+  /** Those of the keys whose records are in a log that is not the copy of an unfinished move. */
+  Set<String> outsideUnfinishedCopies(Set<String> keys) {
+    Set<String> copies = new HashSet<>();
+    disk.inspect(
+        false,
+        InterruptedCopy.MARK_FILE::equals,
+        (path, bytes) -> copies.add(disk.describe() + "/" + directoryOf(path)));
+    Set<String> found = new HashSet<>();
+    inSegments(
+        false,
+        keys::contains,
+        (key, path) -> {
+          if (!copies.contains(directoryOf(path))) {
+            found.add(key);
+          }
+        });
+    return found;
+  }
+
+  private static String directoryOf(String path) {
+    return path.substring(0, path.lastIndexOf('/') + 1);
   }
 
   /** From now on, these records do not count in a log, also while its topic is deleted. */
