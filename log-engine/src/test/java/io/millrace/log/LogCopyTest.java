@@ -273,6 +273,21 @@ class LogCopyTest {
   }
 
   @Test
+  void replacedLog_doesNotReturnAfterALossOfPower_whileTheCopysDirectoryIsOffline() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    SimulatedStorage source = home().equals(first.describe()) ? first : second;
+    SimulatedStorage target = source.equals(first) ? second : first;
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 3);
+
+    // From the callback on, the copy may acknowledge records that the original lacks.
+    logs.replaceByCopy(ID, source::crash);
+    restartWithOnly(source, target);
+
+    assertThatThrownBy(() -> logs.getOrCreate(ID, LogConfig.DEFAULT, false))
+        .hasMessageContaining("may be in the offline directories");
+  }
+
+  @Test
   void deletedCopy_freesItsSpaceAtOnce() throws IOException {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 3);

@@ -51,7 +51,8 @@ sealed interface ReplicaState {
 
     @Override
     public boolean isOffline() {
-      return partition.log().isOffline();
+      // A move retires the original log just before the replica continues on the copy.
+      return partition.log().isOffline() && !partition.isStoppedForMove();
     }
   }
 

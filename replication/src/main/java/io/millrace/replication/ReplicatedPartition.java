@@ -40,6 +40,7 @@ public final class ReplicatedPartition {
   private final TopicPartitionId id;
   private final PartitionLog log;
   private final ReadBack readBack;
+  private volatile boolean isStoppedForMove;
   private final EventLoop loop;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
@@ -779,6 +780,7 @@ public final class ReplicatedPartition {
           int partitionEpoch = role.settledEpoch();
           if (partitionEpoch >= 0) {
             role.stop(reason);
+            isStoppedForMove = true;
             if (log.latestEpoch() >= 0) {
               log.startEpoch(log.latestEpoch()); // writes what was appended
             }
@@ -786,6 +788,11 @@ public final class ReplicatedPartition {
           return partitionEpoch;
         },
         loop);
+  }
+
+  /** Whether {@link #stopIfSettled} has ended the role, so that a successor takes over. */
+  boolean isStoppedForMove() {
+    return isStoppedForMove;
   }
 
   // ---- the log's events, on the append loop

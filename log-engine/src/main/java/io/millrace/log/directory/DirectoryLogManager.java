@@ -950,8 +950,8 @@ public final class DirectoryLogManager implements LogManager {
     }
     holder.completeCopy(copy);
     completedCopies.incrementAndGet();
+    holderOf(former).catalog().deleteDurably(former);
     replaced.run();
-    deleteFrom(former);
   }
 
   @Override

@@ -673,6 +673,17 @@ final class LogCatalog {
     return delete(log, log.config().fileDeleteDelayMs());
   }
 
+  /** As {@link #delete}, but no power cut after the call brings the log back. Blocking. */
+  void deleteDurably(SegmentedLog log) {
+    if (!delete(log).isCompletedExceptionally()) {
+      try {
+        storage.syncDirectory("");
+      } catch (IOException e) {
+        disk.failed(e);
+      }
+    }
+  }
+
   /** Turns a log that nothing writes to into a {@link SetAsideDirectory}, which frees its name. */
   void setAside(SegmentedLog log, Reason reason, @Nullable Expiry expiry) {
     String name = log.directory();
