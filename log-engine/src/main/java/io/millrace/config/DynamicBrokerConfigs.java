@@ -3,7 +3,9 @@ package io.millrace.config;
 import io.millrace.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -314,6 +316,8 @@ public final class DynamicBrokerConfigs {
   private static final int MIN_DYNAMIC_CONNECTIONS = 100;
 
   private static final List<ConfigKey<?>> ALL = declare();
+  private static final Map<String, ConfigKey<?>> BY_NAME =
+      ALL.stream().collect(Collectors.toMap(ConfigKey::name, key -> key));
 
   private DynamicBrokerConfigs() {}
 
@@ -362,12 +366,7 @@ public final class DynamicBrokerConfigs {
   }
 
   public static @Nullable ConfigKey<?> find(String name) {
-    for (ConfigKey<?> key : ALL) {
-      if (key.name().equals(name)) {
-        return key;
-      }
-    }
-    return null;
+    return BY_NAME.get(name);
   }
 
   /**
