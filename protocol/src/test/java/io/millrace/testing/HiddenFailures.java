@@ -30,6 +30,7 @@ public final class HiddenFailures
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private static final FailureReports REPORTS = new FailureReports();
   private static final TestLog LOG = new TestLog();
+  private static final UnreleasedBuffers BUFFERS = new UnreleasedBuffers();
 
   static {
     // Tracks every buffer. The level "paranoid" also records each access, which is much slower.
@@ -85,7 +86,7 @@ public final class HiddenFailures
 
   /** Makes Netty report the buffers that are unreachable and were not released. */
   static void findLeaks() throws InterruptedException {
-    if (!UnreleasedBuffers.exist()) {
+    if (!BUFFERS.mayHaveLeaked()) {
       return; // a full collection takes longer than most test classes
     }
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
