@@ -283,8 +283,9 @@ public interface LogManager {
    * Replaces a log with its copy and deletes the original. Nothing may use the log any more, and
    * the copy must have stored its log start. Blocks on the disk; any thread.
    *
-   * @param replaced called when the copy may take writes. The original is then gone for good,
-   *     because it would pass for the replica at a start without the copy's directory
+   * @param replaced called when the copy may take writes. Unless its disk has failed, the original
+   *     is then durably deleted, or it could pass for the replica at a start without the copy's
+   *     disk
    * @throws LogStorageException if the disk fails. The copy then remains a copy
    */
   void replaceByCopy(TopicPartitionId id, Runnable replaced);

@@ -13,9 +13,11 @@ import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -285,6 +287,20 @@ class LogCopyTest {
 
     assertThatThrownBy(() -> logs.getOrCreate(ID, LogConfig.DEFAULT, false))
         .hasMessageContaining("may be in the offline directories");
+  }
+
+  @Test
+  void copy_takesOver_evenIfTheOriginalsLoopIsFull() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
+    write(copy, 3);
+    List<PartitionLog> inUse = new ArrayList<>();
+    append.room(0);
+
+    assertThatThrownBy(() -> logs.replaceByCopy(ID, () -> inUse.add(logs.log(ID))))
+        .isInstanceOf(RejectedExecutionException.class);
+
+    assertThat(inUse).containsExactly(copy);
   }
 
   @Test

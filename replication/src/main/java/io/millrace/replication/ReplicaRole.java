@@ -141,7 +141,7 @@ final class ReplicaRole {
    * the leadership, so it asks for no confirmation.
    */
   ErrorCode refusalToBeFollowed(PartitionRole held, int currentLeaderEpoch) {
-    if (log.isOffline()) {
+    if (partition.hasFailedLog()) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     ErrorCode byEpoch = held.checkEpoch(currentLeaderEpoch);
@@ -157,7 +157,7 @@ final class ReplicaRole {
    * to the leader.
    */
   ErrorCode refusalToServeNearby(PartitionRole held, int currentLeaderEpoch) {
-    if (log.isOffline()) {
+    if (partition.hasFailedLog()) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
     boolean serves =

@@ -51,8 +51,7 @@ sealed interface ReplicaState {
 
     @Override
     public boolean isOffline() {
-      // A move retires the original log just before the replica continues on the copy.
-      return partition.log().isOffline() && !partition.isStoppedForMove();
+      return partition.hasFailedLog();
     }
   }
 

@@ -790,9 +790,12 @@ public final class ReplicatedPartition {
         loop);
   }
 
-  /** Whether {@link #stopIfSettled} has ended the role, so that a successor takes over. */
-  boolean isStoppedForMove() {
-    return isStoppedForMove;
+  /**
+   * Whether the log is offline. The end of a move between directories does not count: it retires
+   * the log just before another replica continues on the copy. Any thread.
+   */
+  boolean hasFailedLog() {
+    return log.isOffline() && !isStoppedForMove;
   }
 
   // ---- the log's events, on the append loop

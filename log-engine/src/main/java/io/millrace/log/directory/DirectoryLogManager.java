@@ -950,8 +950,11 @@ public final class DirectoryLogManager implements LogManager {
     }
     holder.completeCopy(copy);
     completedCopies.incrementAndGet();
-    holderOf(former).catalog().deleteDurably(former);
-    replaced.run();
+    try {
+      holderOf(former).catalog().deleteDurably(former);
+    } finally {
+      replaced.run(); // the original is retired, so only the copy can serve
+    }
   }
 
   @Override

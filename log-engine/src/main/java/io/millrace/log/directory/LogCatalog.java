@@ -673,11 +673,13 @@ final class LogCatalog {
     return delete(log, log.config().fileDeleteDelayMs());
   }
 
-  /** As {@link #delete}, but no power cut after the call brings the log back. Blocking. */
+  /** As {@link #delete}, but waits until the deletion is durable or has failed. */
   void deleteDurably(SegmentedLog log) {
     if (!delete(log).isCompletedExceptionally()) {
       try {
         storage.syncDirectory("");
+      } catch (TooManyOpenFilesException e) { // not a disk failure
+        LOG.warn("{}; the flush loop completes the deletion of {}", e.getMessage(), log.id());
       } catch (IOException e) {
         disk.failed(e);
       }
