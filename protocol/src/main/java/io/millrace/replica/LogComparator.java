@@ -103,7 +103,7 @@ public final class LogComparator {
         .anyMatch(
             newer ->
                 newer.lastEpoch() > log.lastEpoch()
-                    && newer.lastEpochStart()
+                    && newer.firstOffsetAfter(log.lastEpoch())
                         < Math.min(log.highWatermark(), newer.highWatermark()));
   }
 }

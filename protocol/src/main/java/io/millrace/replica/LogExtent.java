@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.api.Internal;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * How much of a partition one replica has. Brokers send this record to the controller, so new
@@ -46,6 +47,21 @@ public record LogExtent(
   public LogExtent startingAt(long start) {
     return new LogExtent(
         end, lastEpoch, lastEpochStart, highWatermark, start, earlierEpochs, intact);
+  }
+
+  /** The same log, with the ends of the most recent epochs before the last one. */
+  public LogExtent withEarlierEpochs(Map<Integer, Long> ends) {
+    return new LogExtent(end, lastEpoch, lastEpochStart, highWatermark, start, ends, intact);
+  }
+
+  /** The lowest offset that is known to have a newer epoch. The last epoch must be newer. */
+  long firstOffsetAfter(int epoch) {
+    TreeMap<Integer, Long> ends = new TreeMap<>(earlierEpochs);
+    Map.Entry<Integer, Long> older = ends.floorEntry(epoch);
+    if (older != null) {
+      return older.getValue();
+    }
+    return ends.isEmpty() ? lastEpochStart : ends.firstEntry().getValue() - 1;
   }
 
   /** A copy with a high watermark of 0, for a log whose high watermark cannot be trusted. */

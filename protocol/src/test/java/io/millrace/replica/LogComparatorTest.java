@@ -51,6 +51,19 @@ class LogComparatorTest {
   }
 
   @Test
+  void earlierEpochThatHasCommittedOtherRecords_overrulesAHighWatermark() {
+    LogExtent givenUp = log(61, 9, 50, 61);
+    LogExtent newest = log(24, 16, 23, 5);
+
+    assertThat(LogComparator.isBetter(givenUp, newest)).isTrue();
+    assertThat(LogComparator.isBetter(givenUp, newest.withEarlierEpochs(Map.of(9, 23L)))).isTrue();
+    assertThat(
+            LogComparator.isBetter(
+                newest.withEarlierEpochs(Map.of(15, 23L, 14, 12L, -1, 0L)), givenUp))
+        .isTrue();
+  }
+
+  @Test
   void equalLogs_allWin_exceptThoseThatMayBeDamaged() {
     var damaged = new LogExtent(10, 1, 0, 10, 0, Map.of(), false);
 

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Every log of a broker that has not registered yet: open, closed or damaged. Reads the disk. */
 @Internal
 public final class LogInventory {
+  private static final int MAX_EARLIER_EPOCHS = 16;
+
   private final Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
   private final Map<Uuid, Map<Integer, LogExtent>> extents = new HashMap<>();
   private final Map<Uuid, Topic> topics = new HashMap<>();
@@ -165,7 +167,27 @@ public final class LogInventory {
     long start = Math.min(log.logStartOffset(), epoch < 0 ? end : end - 1);
     return LogExtent.endingAt(epoch, end, log.damage() == null && end == log.logEndOffset())
         .with(Math.max(start, Math.min(epochStart, end - 1)), log.highWatermark())
-        .startingAt(log.logStartOffset());
+        .startingAt(log.logStartOffset())
+        .withEarlierEpochs(epochsBackToCommitted(epoch, log));
+  }
+
+  /**
+   * Shows where the newest committed epoch begins. That can reveal an unclean election that the
+   * backup does not know. Epoch -1 ends at the log's start.
+   */
+  private static Map<Integer, Long> epochsBackToCommitted(int lastEpoch, PartitionLog log) {
+    Map<Integer, Long> ends = new HashMap<>();
+    int epoch = lastEpoch;
+    while (epoch > 0 && ends.size() < MAX_EARLIER_EPOCHS) {
+      EpochEnd earlier = log.endOffsetForEpoch(epoch - 1);
+      if (earlier.endOffset() <= log.logStartOffset()) {
+        ends.put(-1, log.logStartOffset());
+        break;
+      }
+      ends.put(earlier.epoch(), earlier.endOffset());
+      epoch = earlier.endOffset() < log.highWatermark() ? -1 : earlier.epoch();
+    }
+    return ends;
   }
 
   private static long newestMs(PartitionLog log) {
