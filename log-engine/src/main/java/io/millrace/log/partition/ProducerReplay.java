@@ -37,7 +37,7 @@ final class ProducerReplay {
    * @param cleanedTo everything below was compacted
    * @param nowMs used as the last activity of the producers found; later than the real time, so
    *     none expires early
-   * @param onDamage learns that the result lacks some batches
+   * @param onDamage learns that the result lacks some batches, or may have a wrong one
    */
   static void rebuild(
       LogStorage storage,
@@ -186,6 +186,7 @@ final class ProducerReplay {
     private final long lastSegment;
     private final long nowMs;
     private final AbortedIndex aborted = new AbortedIndex();
+    private final ExpectedHeaders expected = new ExpectedHeaders();
     private boolean inCleaned;
 
     Replay(ProducerStateTable table, long from, long cleanedTo, long lastSegment, long nowMs) {
@@ -195,6 +196,11 @@ final class ProducerReplay {
       this.lastSegment = lastSegment;
       this.nowMs = nowMs;
       this.inCleaned = from < cleanedTo;
+    }
+
+    @Override
+    public boolean doubts(BatchScanner batch) {
+      return batch.baseOffset() >= from && !expected.matches(batch);
     }
 
     @Override

@@ -212,6 +212,10 @@ public final class BatchScanner {
   /** Reads the batch and computes its checksum. */
   public boolean isCrcValid() throws IOException {
     CRC32C crc = new CRC32C();
+    if (size <= window.limit() - at) {
+      crc.update(window.array(), at + ATTRIBUTES, size - ATTRIBUTES);
+      return (int) crc.getValue() == storedCrc();
+    }
     ByteBuffer chunk = ByteBuffer.allocate(Math.min(size, 256 << 10));
     for (long from = position + ATTRIBUTES; from < endPosition(); from += chunk.limit()) {
       chunk.clear().limit((int) Math.min(chunk.capacity(), endPosition() - from));

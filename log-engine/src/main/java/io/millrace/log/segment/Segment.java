@@ -470,6 +470,14 @@ public final class Segment {
   /** Receives batches in order. */
   public interface BatchVisitor {
     void visit(BatchScanner batch) throws IOException;
+
+    /**
+     * Whether the batch's checksum must be verified. Called once for each batch, before its visit.
+     */
+    @Internal
+    default boolean doubts(BatchScanner batch) {
+      return false;
+    }
   }
 
   /** Decides whether a scan goes on after damage. */
@@ -502,17 +510,24 @@ public final class Segment {
     long reached = Math.max(offset, baseOffset);
     while (reached < next) {
       Step step;
+      boolean isIntact = true;
       try {
         step = batches.step();
         if (step == Step.BATCH) {
-          visitor.visit(batches);
-          reached = Math.max(reached, batches.lastOffset() + 1);
-          continue;
+          isIntact = !visitor.doubts(batches) || batches.isCrcValid();
+          visitor.visit(batches); // even if damaged, because most damage is in the records
         }
       } catch (TooManyOpenFilesException e) {
         throw e; // this does not mean that the segment is damaged
       } catch (IOException e) {
         throw damaged(reached, batches.position(), "cannot be read: " + e.getMessage());
+      }
+      if (step == Step.BATCH) {
+        if (!isIntact) {
+          onDamage.handle(damaged(reached, batches.position(), "the checksum is wrong"));
+        }
+        reached = Math.max(reached, batches.lastOffset() + 1);
+        continue;
       }
       if (step == Step.END) {
         if (isSealed) {
