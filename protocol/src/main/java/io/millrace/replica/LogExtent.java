@@ -59,7 +59,7 @@ public record LogExtent(
     TreeMap<Integer, Long> ends = new TreeMap<>(earlierEpochs);
     Map.Entry<Integer, Long> older = ends.floorEntry(epoch);
     if (older != null) {
-      return older.getValue();
+      return Math.min(older.getValue(), lastEpochStart); // an emptied log starts at its end
     }
     return ends.isEmpty() ? lastEpochStart : ends.firstEntry().getValue() - 1;
   }

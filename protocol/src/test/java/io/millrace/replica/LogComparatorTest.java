@@ -64,6 +64,14 @@ class LogComparatorTest {
   }
 
   @Test
+  void emptiedLog_stillOverrulesAHighWatermark() {
+    LogExtent emptied = log(12, 14, 11, 12).withEarlierEpochs(Map.of(-1, 12L));
+
+    assertThat(best(List.of(log(61, 9, 50, 61), emptied, log(13, 16, 12, 12)), 0, 1, 2))
+        .containsExactly(2);
+  }
+
+  @Test
   void equalLogs_allWin_exceptThoseThatMayBeDamaged() {
     var damaged = new LogExtent(10, 1, 0, 10, 0, Map.of(), false);
 

@@ -471,9 +471,7 @@ public final class Segment {
   public interface BatchVisitor {
     void visit(BatchScanner batch) throws IOException;
 
-    /**
-     * Whether the batch's checksum must be verified. Called once for each batch, before its visit.
-     */
+    /** Whether a scan that goes on after damage must verify the batch. Precedes each visit. */
     @Internal
     default boolean doubts(BatchScanner batch) {
       return false;
@@ -506,6 +504,8 @@ public final class Segment {
       throws IOException {
     long next = nextOffset;
     boolean isSealed = liveIndex == null;
+    // A scan that would fail trusts the headers, or one damaged record would block intact ones.
+    boolean verifies = !onDamage.equals(DamageHandler.FAIL);
     BatchScanner batches = scanFrom(offset);
     long reached = Math.max(offset, baseOffset);
     while (reached < next) {
@@ -514,7 +514,7 @@ public final class Segment {
       try {
         step = batches.step();
         if (step == Step.BATCH) {
-          isIntact = !visitor.doubts(batches) || batches.isCrcValid();
+          isIntact = !verifies || !visitor.doubts(batches) || batches.isCrcValid();
           visitor.visit(batches); // even if damaged, because most damage is in the records
         }
       } catch (TooManyOpenFilesException e) {
