@@ -84,6 +84,23 @@ class DuplicateLogsTest {
     assertOnlyTheNewerLogHasTheId();
   }
 
+  @Test
+  void outdatedLog_waitsForTheFullDiskWithTheNewerOne() {
+    write(fixture.disk, false, "a", "b");
+    write(second, false, "a");
+    fixture.disk.limitBytes(1 << 20);
+    fixture.disk.fillUpTo(0);
+    start(fixture.disk, second);
+
+    assertThatThrownBy(() -> fixture.manager.getOrCreate(ID, fixture.config, false))
+        .hasMessageContaining("may be outdated, because the full disk of disk-a");
+
+    fixture.disk.free();
+    fixture.manager.reopen("disk-a");
+    fixture.run();
+    assertOnlyTheNewerLogHasTheId();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void staleEntryOfAMovedLog_doesNotDisplaceThatLog(boolean isAside) throws IOException {

@@ -96,6 +96,9 @@ public final class DirectoryLogManager implements LogManager {
 
   private final Map<TopicPartitionId, UnopenedLog> unopened = new ConcurrentHashMap<>();
 
+  /** The open logs that an {@link UnreadTwin} keeps from serving. Guarded by this. */
+  private final Set<SegmentedLog> awaitingTwin = new HashSet<>();
+
   private final List<BiConsumer<String, String>> offlineListeners = new CopyOnWriteArrayList<>();
 
   private final boolean anyMissing;
@@ -280,7 +283,7 @@ public final class DirectoryLogManager implements LogManager {
         throw opening.failure;
       }
       for (Served other : directories) {
-        DuplicateLogs.resolve(runtime, other.runtime(), /* isInUse= */ false);
+        DuplicateLogs.resolveAtStart(runtime, other.runtime());
       }
       unopened.putAll(opener.unopened());
       directories.add(opening.served);
@@ -368,6 +371,10 @@ public final class DirectoryLogManager implements LogManager {
       if (existing.isOffline()) {
         throw new LogStorageException("log " + id + " is offline with its directory");
       }
+      if (!isNew && !existing.isConfigured()) {
+        refuseIfPossiblyOutdated(existing);
+      }
+      awaitingTwin.remove(existing);
       existing.configure(config);
       freeName(id);
       supersedeClosedTwins(id);
@@ -400,6 +407,17 @@ public final class DirectoryLogManager implements LogManager {
       throw new LogStorageException("log " + id + ": " + LOST.reason());
     }
     return create(id, config);
+  }
+
+  private void refuseIfPossiblyOutdated(SegmentedLog log) {
+    for (Served served : directories) {
+      if (served.runtime().isUnread() && UnreadTwin.mayBeAhead(served.directory().storage(), log)) {
+        awaitingTwin.add(log);
+        throw new LogStorageException(
+            "log %s may be outdated, because the full disk of %s has another; free some space there"
+                .formatted(log.id(), served.runtime().root()));
+      }
+    }
   }
 
   /**
@@ -1047,7 +1065,7 @@ public final class DirectoryLogManager implements LogManager {
         }
         for (Served other : directories) {
           if (other.runtime() != old) {
-            DuplicateLogs.resolve(fresh, other.runtime(), /* isInUse= */ true);
+            DuplicateLogs.resolveInService(fresh, other.runtime(), awaitingTwin);
           }
         }
       } catch (IOException e) {
@@ -1061,6 +1079,7 @@ public final class DirectoryLogManager implements LogManager {
       unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));
+      awaitingTwin.removeIf(SegmentedLog::isDeleted);
       forgetMovedLogs(/* areInUse= */ true);
     }
     fresh.start();

@@ -1,5 +1,7 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.LogStorageException;
+import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.UnopenedLog.Refused;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -11,6 +13,7 @@ import io.millrace.replica.LogExtent;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,14 @@ final class DuplicateLogs {
     public void supersede() throws IOException {
       catalog.setAsideDuplicate(log);
     }
+
+    void supersedeInService() throws IOException {
+      try {
+        catalog.setAside(log, Reason.SUPERSEDED, null);
+      } catch (LogStorageException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
   }
 
   private record Closed(LogCatalog catalog, SetAsideDirectory log) implements Copy {
@@ -60,12 +71,24 @@ final class DuplicateLogs {
     }
   }
 
+  /** Compares the logs of a directory that has just opened with those of another directory. */
+  static void resolveAtStart(DirectoryRuntime opened, DirectoryRuntime other) throws IOException {
+    resolve(opened, other, false, Set.of());
+  }
+
   /**
-   * Compares the logs of a directory that has just opened with those of another directory.
+   * The same while replicas use the open logs of the other directory, which therefore stay.
    *
-   * @param isInUse whether replicas may already be using the open logs of the other directory
+   * @param unused the exceptions: open logs that have waited for this comparison
    */
-  static void resolve(DirectoryRuntime opened, DirectoryRuntime other, boolean isInUse)
+  static void resolveInService(
+      DirectoryRuntime opened, DirectoryRuntime other, Set<SegmentedLog> unused)
+      throws IOException {
+    resolve(opened, other, true, unused);
+  }
+
+  private static void resolve(
+      DirectoryRuntime opened, DirectoryRuntime other, boolean isInUse, Set<SegmentedLog> unused)
       throws IOException {
     Map<Key, Copy> theirs = copiesIn(other.catalog());
     for (Map.Entry<Key, Copy> entry : copiesIn(opened.catalog()).entrySet()) {
@@ -74,7 +97,14 @@ final class DuplicateLogs {
       if (twin == null || haveDifferentNames(copy, twin)) {
         continue;
       }
-      if ((isInUse && twin instanceof Open) || !isAhead(copy, twin)) {
+      if (twin instanceof Open open && isInUse) {
+        boolean yields = unused.contains(open.log()) && other.isOnline() && isAhead(copy, twin);
+        if (yields) {
+          open.supersedeInService();
+        } else {
+          copy.supersede();
+        }
+      } else if (!isAhead(copy, twin)) {
         copy.supersede();
       } else if (other.isOnline()) { // An offline directory is compared when it opens again.
         supersedeOrFail(twin, other);

@@ -827,6 +827,12 @@ public final class SegmentedLog implements PartitionLog {
     state.producers.memory().release();
   }
 
+  /** Whether {@link #configure} has run since the log was found on disk. */
+  @Internal
+  public boolean isConfigured() {
+    return state.isConfigured;
+  }
+
   public boolean isDeleted() {
     return state.deleted;
   }
