@@ -86,6 +86,24 @@ class DuplicateLogsTest {
 
   @Test
   void outdatedLog_waitsForTheFullDiskWithTheNewerOne() {
+    refuseTheOutdatedLogAndReopenTheFullDisk();
+
+    assertOnlyTheNewerLogHasTheId();
+  }
+
+  @Test
+  void erasureThatWasMeantForTheOutdatedLog_setsTheNewerOneAside() {
+    refuseTheOutdatedLogAndReopenTheFullDisk();
+
+    fixture.manager.delete(ID);
+    fixture.run();
+
+    assertThat(fixture.manager.setAsideLogs())
+        .extracting(SetAsideLog::endOffset)
+        .containsExactlyInAnyOrder(1L, 2L);
+  }
+
+  private void refuseTheOutdatedLogAndReopenTheFullDisk() {
     write(fixture.disk, false, "a", "b");
     write(second, false, "a");
     fixture.disk.limitBytes(1 << 20);
@@ -98,7 +116,6 @@ class DuplicateLogsTest {
     fixture.disk.free();
     fixture.manager.reopen("disk-a");
     fixture.run();
-    assertOnlyTheNewerLogHasTheId();
   }
 
   @ParameterizedTest

@@ -96,8 +96,11 @@ public final class DirectoryLogManager implements LogManager {
 
   private final Map<TopicPartitionId, UnopenedLog> unopened = new ConcurrentHashMap<>();
 
-  /** The open logs that an {@link UnreadTwin} keeps from serving. Guarded by this. */
-  private final Set<SegmentedLog> awaitingTwin = new HashSet<>();
+  /**
+   * The logs that an {@link UnreadTwin} has kept from serving, until their replicas serve or are
+   * erased. Guarded by this.
+   */
+  private final Map<TopicPartitionId, SegmentedLog> awaitingTwin = new HashMap<>();
 
   private final List<BiConsumer<String, String>> offlineListeners = new CopyOnWriteArrayList<>();
 
@@ -374,7 +377,7 @@ public final class DirectoryLogManager implements LogManager {
       if (!isNew && !existing.isConfigured()) {
         refuseIfPossiblyOutdated(existing);
       }
-      awaitingTwin.remove(existing);
+      awaitingTwin.remove(id);
       existing.configure(config);
       freeName(id);
       supersedeClosedTwins(id);
@@ -412,7 +415,7 @@ public final class DirectoryLogManager implements LogManager {
   private void refuseIfPossiblyOutdated(SegmentedLog log) {
     for (Served served : directories) {
       if (served.runtime().isUnread() && UnreadTwin.mayBeAhead(served.directory().storage(), log)) {
-        awaitingTwin.add(log);
+        awaitingTwin.put(log.id(), log);
         throw new LogStorageException(
             "log %s may be outdated, because the full disk of %s has another; free some space there"
                 .formatted(log.id(), served.runtime().root()));
@@ -685,6 +688,11 @@ public final class DirectoryLogManager implements LogManager {
       return refused.runtime().catalog().deleteUnopened(id);
     }
     SegmentedLog log = log(id);
+    SegmentedLog waited = awaitingTwin.remove(id);
+    if (log != null && waited != null && waited != log) {
+      supersede(id, null); // the caller may have judged the outdated log
+      return CompletableFuture.completedFuture(null);
+    }
     return log == null ? CompletableFuture.completedFuture(null) : deleteFrom(log);
   }
 
@@ -1065,7 +1073,8 @@ public final class DirectoryLogManager implements LogManager {
         }
         for (Served other : directories) {
           if (other.runtime() != old) {
-            DuplicateLogs.resolveInService(fresh, other.runtime(), awaitingTwin);
+            DuplicateLogs.resolveInService(
+                fresh, other.runtime(), Set.copyOf(awaitingTwin.values()));
           }
         }
       } catch (IOException e) {
@@ -1079,7 +1088,6 @@ public final class DirectoryLogManager implements LogManager {
       unopened.putAll(opener.unopened());
       directories.set(
           directories.indexOf(before), new Served(before.directory(), fresh, before.hold()));
-      awaitingTwin.removeIf(SegmentedLog::isDeleted);
       forgetMovedLogs(/* areInUse= */ true);
     }
     fresh.start();

@@ -98,11 +98,10 @@ final class DuplicateLogs {
         continue;
       }
       if (twin instanceof Open open && isInUse) {
-        boolean yields = unused.contains(open.log()) && other.isOnline() && isAhead(copy, twin);
-        if (yields) {
-          open.supersedeInService();
-        } else {
+        if (!unused.contains(open.log()) || !isAhead(copy, twin)) {
           copy.supersede();
+        } else if (other.isOnline()) {
+          open.supersedeInService();
         }
       } else if (!isAhead(copy, twin)) {
         copy.supersede();
