@@ -207,7 +207,12 @@ public final class BatchScanner {
   /** Reads the whole batch. */
   public RecordBatch batch() throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(size);
-    if (file.read(bytes, position) < size) {
+    long records = position + RecordBatch.HEADER_SIZE;
+    if (records >= windowPosition && endPosition() <= windowPosition + window.limit()) {
+      // The usual case after a check.
+      int at = (int) (records - windowPosition);
+      bytes.put(header.duplicate()).put(window.slice(at, bytes.remaining()));
+    } else if (file.read(bytes, position) < size) {
       throw new IOException("file ended within the batch at position " + position);
     }
     return new RecordBatch(bytes.flip(), 0);
