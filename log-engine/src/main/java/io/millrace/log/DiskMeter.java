@@ -52,6 +52,14 @@ public final class DiskMeter {
   /** A flush pass this long shows that records are queueing for the disk, even if it is small. */
   private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  /** A disk is the bottleneck if it has this pressure at the ends of so many windows in a row. */
+  private static final double BOTTLENECK_PRESSURE = 0.25;
+
+  private static final int BOTTLENECK_WINDOWS = 6;
+
+  /** It counts as the bottleneck for this much longer, because a remedy takes the pressure away. */
+  private static final long BOTTLENECK_NANOS = 20 * SECOND_NANOS;
+
   /** At full pressure, background work rests this many times as long as it has run. */
   private static final int MAX_REST_FACTOR = 3;
 
@@ -59,8 +67,10 @@ public final class DiskMeter {
    * The state of the disk at the beginning of one window of {@link Headroom}.
    *
    * @param isStalled whether producers waited throughout the window before, and got no answer
+   * @param pressed how many windows in a row have ended with the pressure of a bottleneck
    */
-  private record Window(long number, Headroom headroom, boolean hadWaiting, boolean isStalled) {}
+  private record Window(
+      long number, Headroom headroom, boolean hadWaiting, boolean isStalled, long pressed) {}
 
   private final Clock clock;
   private final LongAdder journaledBytes = new LongAdder();
@@ -75,7 +85,8 @@ public final class DiskMeter {
   private final AtomicLong windowEndNanos;
   private final AtomicLong pressureEndNanos;
   private final AtomicLong queueCountedNanos;
-  private volatile Window window = new Window(0, Headroom.UNUSED, false, false);
+  private volatile Window window = new Window(0, Headroom.UNUSED, false, false, 0);
+  private volatile long bottleneckEndNanos;
   private volatile long secondBeganNanos;
   private volatile Saturation saturation = Saturation.NONE;
 
@@ -85,6 +96,7 @@ public final class DiskMeter {
     this.windowEndNanos = new AtomicLong(now);
     this.pressureEndNanos = new AtomicLong(now);
     this.queueCountedNanos = new AtomicLong(now);
+    this.bottleneckEndNanos = now;
     this.secondBeganNanos = now;
     Arrays.stream(Work.values()).forEach(work -> activeUntilNanos.set(work.ordinal(), now));
   }
@@ -131,6 +143,11 @@ public final class DiskMeter {
   /** How far producers fall behind their flushes, from 0 to 1. Falls to 0 within a second. */
   public double pressure() {
     return (double) Math.max(0, pressureEndNanos.get() - clock.monotonicNanos()) / SECOND_NANOS;
+  }
+
+  /** Whether producers have recently been under pressure for longer than one stall explains. */
+  public boolean isBottleneck() {
+    return advance() - bottleneckEndNanos < 0;
   }
 
   /**
@@ -192,7 +209,12 @@ public final class DiskMeter {
     long writes = answers.sumThenReset();
     Headroom headroom = last.headroom().after(last.number(), writes, answerNanos.sumThenReset());
     boolean waits = waiting.sum() > 0;
-    window = new Window(number, headroom, waits, last.hadWaiting() && waits && writes == 0);
+    boolean isStalled = last.hadWaiting() && waits && writes == 0;
+    long pressed = pressure() >= BOTTLENECK_PRESSURE ? last.pressed() + 1 : 0;
+    window = new Window(number, headroom, waits, isStalled, pressed);
+    if (pressed >= BOTTLENECK_WINDOWS) {
+      bottleneckEndNanos = now + BOTTLENECK_NANOS;
+    }
 
     long nanos = now - secondBeganNanos;
     // A second has four windows. The first may have begun late, so nine tenths of a second suffice.

@@ -32,6 +32,30 @@ final class DiskMeterTest {
   }
 
   @Test
+  void oneStall_makesNoBottleneck() {
+    meter.flushed(1 << 20, 0, 5_000 * MILLIS, true);
+
+    for (int i = 0; i < 300; i++) {
+      clock.advanceMillis(10);
+      meter.flushed(1 << 20, 0, MILLIS, false);
+      assertThat(meter.isBottleneck()).isFalse();
+    }
+  }
+
+  @Test
+  void lastingPressure_makesABottleneck_whichOutlastsIt() {
+    for (int i = 0; i < 200; i++) {
+      clock.advanceMillis(10);
+      meter.flushed(1 << 20, 0, 10 * MILLIS, false);
+    }
+    clock.advanceMillis(10_000);
+    assertThat(meter.isBottleneck()).isTrue();
+
+    clock.advanceMillis(15_000);
+    assertThat(meter.isBottleneck()).isFalse();
+  }
+
+  @Test
   void parallelPasses_countTheirTimeOnce() {
     for (int i = 0; i < 300; i++) {
       clock.advanceMillis(100);

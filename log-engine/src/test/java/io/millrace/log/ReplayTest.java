@@ -41,7 +41,7 @@ final class ReplayTest {
 
   @BeforeEach
   void writeOldRecords() {
-    fixture.journal = new JournalConfig(256 << 20, 0, () -> true, () -> pacesReads);
+    fixture.journal = new JournalConfig(256 << 20, 0, () -> true, () -> pacesReads, _ -> false);
     fixture.storage = (LogStorage) watch(LogStorage.class, fixture.disk);
     for (int i = 0; i < OLD_BATCHES; i++) {
       fixture.log.appendAsLeader(Batches.of(0, BATCH), LogFixture.EPOCH);

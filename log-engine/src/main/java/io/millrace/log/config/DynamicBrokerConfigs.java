@@ -218,7 +218,9 @@ public final class DynamicBrokerConfigs {
 
   public static final ConfigKey<Boolean> FLUSH_TUNING =
       ConfigKey.bool(
-          "log.flush.tuning.enable", true, "Lets a saturated disk trade latency for throughput.");
+          "log.flush.tuning.enable",
+          true,
+          "Lets a saturated disk trade latency and CPU time for throughput.");
 
   public static final ConfigKey<Boolean> READ_PACING =
       ConfigKey.bool(

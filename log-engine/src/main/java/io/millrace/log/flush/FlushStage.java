@@ -26,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,14 @@ public final class FlushStage {
   private static final long MAX_GATHER_NANOS = 250_000;
   private static final int MAX_LOCKED_OUT_PASSES = 8;
 
+  /**
+   * Passes wait at most this often in a row for the journal's emptying, which other work can hold
+   * up. Then they go on until it has caught up.
+   */
+  private static final int MAX_PAUSES = 50;
+
+  private static final long PAUSE_NANOS = 2_000_000;
+
   /** Further logs wait for the next pass, because they might not fit into the journal's frame. */
   private static final int MAX_JOURNAL_PASS_BYTES = 768 << 10;
 
@@ -72,6 +81,7 @@ public final class FlushStage {
   private final DiskTimer timer;
   private final DiskMeter meter;
   private final BooleanSupplier isTuned;
+  private final Predicate<DiskMeter> compresses;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -89,6 +99,7 @@ public final class FlushStage {
   /** How many passes in a row have only waited for the lock of the journal. */
   private int lockedOutPasses;
 
+  private int pauses;
   private FlushTuning tuning = FlushTuning.INITIAL;
   private @Nullable DiskThroughput tunedAfter;
   private long producersBytesInPasses;
@@ -114,6 +125,7 @@ public final class FlushStage {
     this.timer = new DiskTimer(clock, appendLoop);
     this.meter = meter;
     this.isTuned = config.tunesFlushes();
+    this.compresses = config.compresses();
     this.failure = failure;
     // The first loop does slow work in the background, and the second one flushes the journal.
     List<EventLoop> loops = directory.flushLoops();
@@ -145,8 +157,19 @@ public final class FlushStage {
       // After the queued tasks: they append more records, tell followers, and send answers.
       appendLoop.schedule(() -> beginPasses(true), gatherNanos());
     } else {
-      beginPasses(false);
+      beginInStepWithEmptying();
     }
+  }
+
+  private void beginInStepWithEmptying() {
+    if (!journal.outrunsEmptying()) {
+      pauses = 0;
+    } else if (pauses < MAX_PAUSES && !dirty.isEmpty()) {
+      pauses++;
+      appendLoop.schedule(this::beginInStepWithEmptying, PAUSE_NANOS);
+      return;
+    }
+    beginPasses(false);
   }
 
   /**
@@ -263,7 +286,8 @@ public final class FlushStage {
     tunedAfter = second;
     timer.adaptTo(second);
     FlushTuning before = tuning;
-    tuning = isTuned.getAsBoolean() ? before.after(second) : FlushTuning.INITIAL;
+    tuning =
+        isTuned.getAsBoolean() ? before.after(second, journal.isShrinking()) : FlushTuning.INITIAL;
     if (tuning.chosen() != before.chosen()) {
       LOG.info(
           "changing the way of flushing on a saturated disk path={} strategy={} earlierBytesPerSecond={}",
@@ -333,8 +357,9 @@ public final class FlushStage {
   }
 
   private void commitJournal() throws IOException {
+    boolean compress = compresses.test(meter);
     long start = clock.monotonicNanos();
-    journal.commit();
+    journal.commit(compress);
     noteCommitSince(start);
   }
 

@@ -45,11 +45,18 @@ record FlushTuning(
     return isBusy ? chosen : LOW_LATENCY;
   }
 
-  /** Adds a second in which {@link #strategy} was in use. */
-  FlushTuning after(DiskThroughput second) {
+  /**
+   * Adds a second in which {@link #strategy} was in use.
+   *
+   * @param isCompressed whether the journal shrinks its copies. That saves more than a trial could
+   */
+  FlushTuning after(DiskThroughput second, boolean isCompressed) {
     boolean staysBusy =
         second.isSaturated()
             || (strategy() != LOW_LATENCY && second.bytes() >= LIGHT_LOAD_RATIO * usualRate);
+    if (isCompressed) {
+      return new FlushTuning(LOW_LATENCY, staysBusy, 0, 0, 0, 0);
+    }
     if (!isBusy || !staysBusy) {
       return new FlushTuning(chosen, staysBusy, seconds, rate, usualRate, streak);
     }

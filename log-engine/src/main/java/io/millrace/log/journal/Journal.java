@@ -59,6 +59,12 @@ public final class Journal implements Closeable {
   private static final int FEW_LOGS = 8;
   private static final int MANY_LOGS = 32;
 
+  /** The journal then writes less than flushes of single files would add. */
+  private static final double SHRINKING_SHARE = 0.5;
+
+  /** The share of a file that may fill before the emptying of the other one makes progress. */
+  private static final double HEAD_START = 0.25;
+
   /**
    * The creation of a log, or bytes that were appended to a segment. All bytes before them are
    * durable, and so is the name of the segment.
@@ -109,6 +115,12 @@ public final class Journal implements Closeable {
   private volatile boolean suspended;
   private volatile boolean paused;
   private volatile long maxFileBytes = Long.MAX_VALUE;
+  private volatile boolean shrinking;
+
+  /** How full the current file is, and how much of the other one's logs is flushed; 0 to 1. */
+  private volatile double filledShare;
+
+  private volatile double emptiedShare = 1;
   private final AtomicBoolean hasDeletedRecords = new AtomicBoolean();
 
   /**
@@ -121,6 +133,7 @@ public final class Journal implements Closeable {
   // Guarded by the lock.
   private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
   private final ByteBuffer frame = JournalFile.newFrame();
+  private final FrameCompressor compressor = new FrameCompressor();
   private final List<Release> releases = new ArrayList<>();
   private boolean emptying;
   private int filesToErase;
@@ -262,27 +275,57 @@ public final class Journal implements Closeable {
     return fileBytes > 0 && !suspended && !paused && lock.isLocked();
   }
 
-  /** Makes all added writes durable. */
-  public void commit() throws IOException {
-    change(this::commitFrame);
+  /**
+   * Makes all added writes durable.
+   *
+   * @param compress whether to spend CPU time on writing fewer bytes
+   */
+  public void commit(boolean compress) throws IOException {
+    change(() -> commitFrame(compress));
   }
 
-  /** Like {@link #commit}, but returns false at once if another thread is using the journal. */
+  /** Whether compression has saved much of the present entries. Never waits. */
+  public boolean isShrinking() {
+    return shrinking;
+  }
+
+  /**
+   * Whether commits should pause. Compressed ones are cheaper than emptying, so they would fill the
+   * journal, and then each small write would need a flush of its own. Never waits.
+   */
+  public boolean outrunsEmptying() {
+    double emptied = emptiedShare;
+    double filled = filledShare;
+    boolean takesEntries = filled < 1 && !paused;
+    return shrinking && takesEntries && filled > HEAD_START + (1 - HEAD_START) * emptied;
+  }
+
+  /** Commits without compression, or returns false at once if another thread uses the journal. */
   public boolean tryCommit() throws IOException {
     if (!lock.tryLock()) {
       return false;
     }
     try {
-      changeWithLock(this::commitFrame);
+      changeWithLock(() -> commitFrame(false));
       return true;
     } finally {
       lock.unlock();
     }
   }
 
-  private void commitFrame() throws IOException {
-    writeFrame();
+  private void commitFrame(boolean compress) throws IOException {
+    if (compress && !JournalFile.isEmpty(frame)) {
+      halves.getFirst().file.appendCompressed(frame, compressor);
+      JournalFile.begin(frame);
+    } else {
+      writeFrame();
+    }
     switchIfDue();
+    JournalFile current = halves.getFirst().file;
+    JournalFile other = halves.getLast().file;
+    long saved = current.savedBytes() + other.savedBytes();
+    shrinking = saved > SHRINKING_SHARE * (current.usedBytes() + other.usedBytes());
+    filledShare = (double) current.usedBytes() / Math.max(1, fullBytes());
   }
 
   /** Flushes the segments of a log and cancels its entries. Returns at once if it has none. */
@@ -411,13 +454,17 @@ public final class Journal implements Closeable {
     }
   }
 
-  /** A file can grow further while the other one is being emptied. */
   private boolean isFull() {
-    return hasReached(2 * switchBytes());
+    return hasReached(fullBytes());
+  }
+
+  /** A file can grow further while the other one is being emptied. */
+  private long fullBytes() {
+    return Math.min(Math.min(fileBytes, maxFileBytes), 2 * switchBytes());
   }
 
   private boolean hasReached(long bytes) {
-    return halves.getFirst().file.usedBytes() >= Math.min(Math.min(fileBytes, maxFileBytes), bytes);
+    return halves.getFirst().file.usedBytes() >= Math.min(fullBytes(), bytes);
   }
 
   /** Emptying a file flushes every log in it, so with more logs it happens later. */
@@ -447,6 +494,8 @@ public final class Journal implements Closeable {
     if ((isDue() || filesToErase > 0) && !emptying && !suspended && fileBytes > 0) {
       writeFrame(); // its writes are registered with the current file
       emptying = true;
+      emptiedShare = 0;
+      filledShare = 0;
       Half full = halves.removeFirst();
       halves.addLast(full);
       background.accept(() -> empty(full));
@@ -457,7 +506,12 @@ public final class Journal implements Closeable {
     if (stopped) {
       return;
     }
-    flush(locked(() -> writesIn(full)));
+    List<Write> writes = locked(() -> writesIn(full));
+    for (int i = 0; i < writes.size(); i++) {
+      emptiedShare = (double) i / writes.size();
+      writes.get(i).flush();
+    }
+    emptiedShare = 1;
     change(() -> reset(full, true));
     boolean erases = locked(() -> filesToErase > 0);
     // In steps, because commits to the other file wait for the lock.

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  *   header:       two equal frames with the content version:4 | generation:8 | running:1
  * </pre>
  *
+ * <p>The content of any other frame is {@linkplain JournalEntry entries}, which may be {@linkplain
+ * FrameCompressor compressed}.
+ *
  * <p>Only a header that a running node writes has the last byte; earlier releases ignore it.
  *
  * <p>No two frames share a block, so a torn write cannot damage an earlier frame. Only frames with
@@ -44,9 +47,9 @@ final class JournalFile implements Closeable {
   private static final ByteBuffer ZEROS = aligned(64 * BLOCK_BYTES);
   private static final SecureRandom STAMPS = new SecureRandom();
 
-  /** Gets the content of a frame, which is valid during the call. */
+  /** Gets the entries of a frame, which are valid during the call. */
   interface FrameVisitor {
-    void visit(ByteBuffer content) throws IOException;
+    void visit(ByteBuffer entries) throws IOException;
   }
 
   private final LogFile file;
@@ -65,6 +68,9 @@ final class JournalFile implements Closeable {
   private long generation = -1;
   private long stamp;
   private long end;
+
+  /** By how much compression has shortened the frames. */
+  private long savedBytes;
 
   /** The file has only zeros from here on. */
   private long writtenEnd;
@@ -122,8 +128,13 @@ final class JournalFile implements Closeable {
     return path;
   }
 
+  /** The size without compression, which is what emptying the file or a replay has to write. */
   long usedBytes() {
-    return end;
+    return end + savedBytes;
+  }
+
+  long savedBytes() {
+    return savedBytes;
   }
 
   /** Drops all frames, durably. */
@@ -136,6 +147,7 @@ final class JournalFile implements Closeable {
 
   private void writeHeader() throws IOException {
     end = 0;
+    savedBytes = 0;
     while (end < HEADER_BYTES) {
       begin(header).putInt(VERSION).putLong(generation);
       append(running ? header.put((byte) 1) : header);
@@ -176,6 +188,17 @@ final class JournalFile implements Closeable {
     write(frame.position(0), end).force();
     end += padded(length);
     writtenEnd = Math.max(writtenEnd, end);
+  }
+
+  /** Like {@link #append}, for a {@link #newFrame}. */
+  void appendCompressed(ByteBuffer frame, FrameCompressor compressor) throws IOException {
+    int size = frame.position();
+    int length =
+        size <= BLOCK_BYTES // it cannot shrink, and says nothing about larger frames
+            ? size
+            : CONTENT_AT + compressor.compress(frame.slice(CONTENT_AT, size - CONTENT_AT));
+    append(frame.position(length));
+    savedBytes += padded(size) - padded(length);
   }
 
   /** Returns the handle that was written, because some file systems flush each one separately. */
@@ -241,7 +264,7 @@ final class JournalFile implements Closeable {
         damaged |= position > end;
         position += padded(frame.limit());
         end = position;
-        visitor.visit(frame);
+        visitor.visit(FrameCompressor.entriesOf(frame));
       } else {
         endsBadly = position == end ? hasStamp(position) : endsBadly;
         position += BLOCK_BYTES;

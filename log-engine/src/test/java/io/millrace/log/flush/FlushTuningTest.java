@@ -48,6 +48,7 @@ final class FlushTuningTest {
     final Random random;
     final double[] shares;
     double noise = 0.1;
+    boolean isCompressed;
     int changes;
 
     Replicas(int writeBytes, int seed) {
@@ -90,7 +91,7 @@ final class FlushTuningTest {
         var second =
             new DiskThroughput(
                 (long) (bytes * share), flushed, flushed / writeBytes, 0, isSaturated);
-        tunings.set(i, before.after(second));
+        tunings.set(i, before.after(second, isCompressed));
         changes += tunings.get(i).strategy() == before.strategy() ? 0 : 1;
       }
       return rate;
@@ -155,6 +156,18 @@ final class FlushTuningTest {
     load.run(Disk.FAST, 300e6, HOUR);
 
     assertThat(load.changes).isZero();
+  }
+
+  @Test
+  void journalThatShrinks_takesTheWritesBack_andNeedsNoTrial() {
+    var load = new Replicas(45_000, 1);
+    load.run(Disk.THROTTLED, UNLIMITED, 20);
+    load.isCompressed = true;
+
+    load.run(Disk.THROTTLED, UNLIMITED, HOUR);
+
+    assertThat(load.strategy()).isEqualTo(LOW_LATENCY);
+    assertThat(load.changes).isOne();
   }
 
   @Test

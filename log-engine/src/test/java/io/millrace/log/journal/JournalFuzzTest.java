@@ -35,7 +35,11 @@ final class JournalFuzzTest implements FuzzTarget {
     entries.putLong(1).putLong(2);
     new JournalEntry(LOG, 0, 0, batch.remaining()).write(entries);
     entries.put(batch);
-    return List.of(Arrays.copyOf(entries.array(), entries.position()));
+    byte[] plain = Arrays.copyOf(entries.array(), entries.position());
+    ByteBuffer content = ByteBuffer.allocateDirect(2 * plain.length).put(plain).put(plain);
+    byte[] compressed = new byte[new FrameCompressor().compress(content.flip())];
+    content.get(0, compressed);
+    return List.of(plain, compressed);
   }
 
   @Override

@@ -17,7 +17,7 @@ final class JournalOffTest {
     try (Journal journal = new Journal(new SimulatedStorage("disk"), 0, background::add)) {
       journal.open(true, id -> {}, new ParallelWork(List.of()));
 
-      journal.commit();
+      journal.commit(false);
 
       assertThat(background).isEmpty();
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalTest {
   @Test
@@ -40,9 +41,16 @@ class JournalTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 8", "8, 8", "16, 16", "100, 32", "200, 50"})
-  void fileWithFewerLogs_isEmptiedEarlier(int logs, double mebibytes, @TempDir Path directory)
-      throws IOException {
+  @CsvSource({
+    "1, 8, false",
+    "8, 8, false",
+    "16, 16, false",
+    "16, 16, true",
+    "100, 32, false",
+    "200, 50, false"
+  })
+  void fileWithFewerLogs_isEmptiedEarlier_whetherCompressedOrNot(
+      int logs, double mebibytes, boolean compress, @TempDir Path directory) throws IOException {
     List<DiskWork> emptyings = new ArrayList<>();
     int writes = 0;
 
@@ -51,12 +59,37 @@ class JournalTest {
       for (; emptyings.isEmpty(); writes++) {
         var entry = new JournalEntry("orders-" + writes % logs, 0, 0, Journal.MAX_ENTRY_BYTES);
         assertThat(journal.tryAdd(new Zeros(entry))).isTrue();
-        journal.commit();
+        journal.commit(compress);
       }
     }
 
     assertThat((double) writes * Journal.MAX_ENTRY_BYTES / (1 << 20))
         .isCloseTo(mebibytes, withinPercentage(5));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyCompressedCommits_pauseUntilTheOtherFileIsEmptied(boolean compress) throws IOException {
+    List<DiskWork> emptyings = new ArrayList<>();
+    var write = new Zeros(new JournalEntry("orders-0", 0, 0, Journal.MAX_ENTRY_BYTES));
+
+    try (Journal journal = new Journal(new SimulatedStorage("disk"), 4 << 20, emptyings::add)) {
+      journal.open(false, id -> {}, new ParallelWork(List.of()));
+      while (emptyings.isEmpty()) {
+        assertThat(journal.outrunsEmptying()).isFalse();
+        assertThat(journal.tryAdd(write)).isTrue();
+        journal.commit(compress);
+      }
+      for (int i = 0; i < 8; i++) {
+        assertThat(journal.tryAdd(write)).isTrue();
+        journal.commit(compress);
+      }
+      assertThat(journal.outrunsEmptying()).isEqualTo(compress);
+
+      emptyings.getFirst().run();
+
+      assertThat(journal.outrunsEmptying()).isFalse();
+    }
   }
 
   private record Zeros(JournalEntry entry) implements Journal.Write {

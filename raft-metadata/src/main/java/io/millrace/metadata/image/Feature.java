@@ -54,7 +54,11 @@ public enum Feature {
 
   /** At level 1, all nodes know the members, prefixes and budgets of teams. */
   TEAMS("millrace.teams", 0, 1, 0),
-  /** At level 1, with which a new cluster begins, the metadata name the log of each replica. */
+
+  /**
+   * At level 1, with which a new cluster begins, the metadata name the log of each replica, and
+   * journals can be compressed.
+   */
   REPLICA_VERSION("millrace.replica.version", 0, 1, 0);
 
   /** Not features. A controller of 1.4.0 takes a node without these names for an older one. */

@@ -257,7 +257,8 @@ public final class BrokerRuntime {
     NodeConfig config = parts.config();
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
-    LogManager logs = LogSetup.open(parts, directories, settings, changeable, budgets);
+    LogManager logs =
+        LogSetup.open(parts, directories, settings, changeable, metadata::image, budgets);
     return new BrokerRuntime(
         parts, network, budgets, rates, security, metadata, settings, changeable, logs);
   }

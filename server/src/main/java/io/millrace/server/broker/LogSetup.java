@@ -17,6 +17,8 @@ import io.millrace.log.config.DynamicBrokerConfigs;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.storage.FileLogStorage;
 import io.millrace.log.storage.FlushTimer;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
@@ -33,6 +35,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Opens the log directories of a broker, and starts the threads that serve them. */
 final class LogSetup {
@@ -49,12 +53,15 @@ final class LogSetup {
       DataDirectories dataDirectories,
       TopicSettings settings,
       BrokerSettings changeable,
+      Supplier<MetadataImage> image,
       HeapBudgets budgets) {
     NodeConfig config = parts.config();
     Loops loops = parts.loops();
     Clock clock = parts.clock();
     List<Path> directories = dataDirectories.paths();
-    LogManagerConfig logConfig = logConfig(config, parts.memory(), settings, changeable, budgets);
+    JournalConfig journal = journalConfig(config.storage().journal(), changeable, image, clock);
+    LogManagerConfig logConfig =
+        logConfig(config, parts.memory(), settings, changeable, journal, budgets);
     EventLoop scrubber =
         config.storage().scrubBytesPerSecond() > 0 ? loops.start("scrubber") : null;
     List<EventLoop> cleaners = new ArrayList<>();
@@ -107,6 +114,7 @@ final class LogSetup {
       MemoryPlan memory,
       TopicSettings settings,
       BrokerSettings changeable,
+      JournalConfig journal,
       HeapBudgets budgets) {
     LogManagerConfig defaults = LogManagerConfig.DEFAULT;
     CleanerConfig cleaner = config.storage().cleaner();
@@ -129,13 +137,24 @@ final class LogSetup {
             .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
         config.storage().scrubBytesPerSecond(),
-        new JournalConfig(
-            config.storage().journal().bytes(),
-            config.storage().journal().inlineFlushNanos(),
-            () -> changeable.get(DynamicBrokerConfigs.FLUSH_TUNING),
-            () -> changeable.get(DynamicBrokerConfigs.READ_PACING)),
+        journal,
         budgets.reads(),
         () -> changeable.get(DynamicBrokerConfigs.DISK_RESERVE));
+  }
+
+  private static JournalConfig journalConfig(
+      JournalConfig fixed, BrokerSettings changeable, Supplier<MetadataImage> image, Clock clock) {
+    BooleanSupplier isTuned = () -> changeable.get(DynamicBrokerConfigs.FLUSH_TUNING);
+    return new JournalConfig(
+        fixed.bytes(),
+        fixed.inlineFlushNanos(),
+        isTuned,
+        () -> changeable.get(DynamicBrokerConfigs.READ_PACING),
+        new JournalCompressionRule(
+            // After a rollback, 1.4.0 could not replay a compressed journal.
+            () -> isTuned.getAsBoolean() && Feature.REPLICA_VERSION.level(image.get()) > 0,
+            JournalCompressionRule::systemCpuLoad,
+            clock));
   }
 
   private static FileLogStorage storage(
