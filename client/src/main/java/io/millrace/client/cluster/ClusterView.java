@@ -31,7 +31,8 @@ public record ClusterView(
 
   public ClusterView {
     brokers = Map.copyOf(brokers);
-    topics = Map.copyOf(topics);
+    // Numbered names have neighboring hash codes, which make the maps of Map.copyOf slow.
+    topics = Collections.unmodifiableMap(new HashMap<>(topics));
     namesById = Collections.unmodifiableMap(namesById);
   }
 

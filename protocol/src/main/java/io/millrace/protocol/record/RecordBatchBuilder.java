@@ -235,6 +235,8 @@ public final class RecordBatchBuilder {
     if (count == 0) {
       baseTimestamp = timestamp;
     }
+    // Otherwise a large value fills the buffer exactly, and the next byte doubles it.
+    bytes.ensure(Varints.sizeOf(bodySize) + bodySize + Varints.MAX_INT_BYTES);
     bytes.writeVarint(bodySize);
     bytes.write(0);
     bytes.writeVarlong(timestamp - baseTimestamp);
