@@ -258,8 +258,10 @@ public final class PartitionRegistry implements ImageListener {
           if (!closed && started) {
             states.all(Open.class).forEach(this::replaceLogIfGivenUp);
             repairs.advance(applied);
-            retryUnopened();
-            movedLogs.advance();
+            if (!states.areAllOpen()) { // each of these looks at every replica
+              retryUnopened();
+              movedLogs.advance();
+            }
             expiringLogs.review(applied);
           }
         });
@@ -639,13 +641,13 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void replaceLogIfGivenUp(Open replica) {
+    ReplicaRole.GivenUp givenUp = replica.partition().givenUp();
+    if (givenUp == null) {
+      return;
+    }
     TopicPartitionId id = replica.id();
     PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
-    ReplicaRole.GivenUp givenUp = replica.partition().givenUp();
-    if (state != null
-        && !replica.isOffline()
-        && givenUp != null
-        && givenUp.leaderEpoch() == state.leaderEpoch()) {
+    if (state != null && !replica.isOffline() && givenUp.leaderEpoch() == state.leaderEpoch()) {
       states.set(new Closing(id));
       endWrites(id, stop(replica, "its log is being set aside"))
           .thenRunAsync(() -> finishClosing(id, () -> setAside(id, givenUp.expiry()), true), loop)

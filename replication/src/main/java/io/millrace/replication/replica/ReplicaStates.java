@@ -4,6 +4,7 @@ import io.millrace.common.concurrent.ConfinedTo;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.replica.ReplicaState.Closing;
+import io.millrace.replication.replica.ReplicaState.Open;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ public final class ReplicaStates {
   private final Map<Key, ReplicatedPartition> partitions = new ConcurrentHashMap<>();
   private final Map<String, Integer> closingByName = new HashMap<>();
 
+  private int openCount;
+
   public @Nullable ReplicaState get(Uuid topicId, int partition) {
     return states.get(new Key(topicId, partition));
   }
@@ -34,6 +37,11 @@ public final class ReplicaStates {
   /** Returns a snapshot of the states of one kind. */
   public <S extends ReplicaState> List<S> all(Class<S> kind) {
     return states.values().stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** Whether every state is {@link Open}. Only for the registry's loop. */
+  public boolean areAllOpen() {
+    return openCount == states.size();
   }
 
   public @Nullable ReplicatedPartition partition(Uuid topicId, int partition) {
@@ -66,6 +74,7 @@ public final class ReplicaStates {
     Key key = new Key(id.topicId(), id.partition());
     ReplicaState before = next == null ? states.remove(key) : states.put(key, next);
     partitions.compute(key, (same, old) -> next == null ? null : next.partition());
+    openCount += (next instanceof Open ? 1 : 0) - (before instanceof Open ? 1 : 0);
     if (before instanceof Closing closed) {
       closingByName.computeIfPresent(
           closed.id().directoryName(), (name, count) -> count == 1 ? null : count - 1);
