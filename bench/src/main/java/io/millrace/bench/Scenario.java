@@ -4,6 +4,7 @@ import io.millrace.bench.cluster.Needs;
 import io.millrace.bench.workload.BusiestThreads;
 import io.millrace.bench.workload.CleanRestart;
 import io.millrace.bench.workload.ColdRead;
+import io.millrace.bench.workload.Content;
 import io.millrace.bench.workload.DiskLimit;
 import io.millrace.bench.workload.Failover;
 import io.millrace.bench.workload.Flow;
@@ -12,6 +13,7 @@ import io.millrace.bench.workload.Idle;
 import io.millrace.bench.workload.IdleCpu;
 import io.millrace.bench.workload.Move;
 import io.millrace.bench.workload.OnLimitedDisk;
+import io.millrace.bench.workload.QueueDrain;
 import io.millrace.bench.workload.Workload;
 import java.util.Iterator;
 import java.util.List;
@@ -38,17 +40,22 @@ public record Scenario(String name, int nodes, Workload workload, @Nullable Inte
           new Scenario("bulk-flush", 3, Flow.BULK.with(Trait.FLUSH)),
           new Scenario("bulk-no-flush", 3, Flow.BULK.with(Trait.NO_FLUSH)),
           new Scenario("zstd", 3, Flow.ZSTD),
+          new Scenario("queue", 3, new QueueDrain()),
           new Scenario("bulk-tls", 3, Flow.BULK.with(Trait.TLS)),
           new Scenario("idle-300", 3, new IdleCpu(300)),
           new Scenario("move-steady", 3, new Move()),
           new Scenario("kill-leader", 3, new Failover()),
           limited("keyed", Flow.KEYED),
+          limited("keyed-json", Flow.KEYED.with(Content.JSON)),
+          limited("keyed-random", Flow.KEYED.with(Content.RANDOM)),
           limited("keyed-8", Flow.KEYED.with(Trait.EIGHT_PRODUCERS)),
           limited("keyed-no-flush", Flow.KEYED.with(Trait.NO_FLUSH)),
           limited("keyed-flush", Flow.KEYED.with(Trait.FLUSH)),
           limited("bulk", Flow.BULK),
-          limited("replay", new ColdRead()),
-          new Scenario("limited-replay-4m", 1, new OnLimitedDisk(new ColdRead(), 4096)));
+          limited("replay", new ColdRead(Content.LETTERS)),
+          limited("replay-json", new ColdRead(Content.JSON)),
+          new Scenario(
+              "limited-replay-4m", 1, new OnLimitedDisk(new ColdRead(Content.LETTERS), 4096)));
 
   public Scenario(String name, int nodes, Workload workload) {
     this(name, nodes, workload, null);

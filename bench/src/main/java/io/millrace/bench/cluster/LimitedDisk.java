@@ -6,13 +6,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A disk that the script {@code bench/limited-disk} keeps mounted until it is closed. */
-record LimitedDisk(Process script, String device) {
+public record LimitedDisk(Process script, String device) {
+  /** Divides the limits and the paced loads, for processors that cannot fill the usual disk. */
+  public static final int SLOWDOWN =
+      Integer.parseInt(System.getenv().getOrDefault("MILLRACE_DISK_SLOWDOWN", "1"));
+
+  private static final int MB_PER_SECOND = 125;
+  private static final int OPERATIONS_PER_SECOND = 3000;
   private static final int SECTOR_BYTES = 512;
 
   static LimitedDisk mount(Path directory) throws IOException {
     Path program = Path.of(System.getProperty("millrace.home"), "bench", "limited-disk");
     Process script =
-        new ProcessBuilder(program.toString(), directory.toString())
+        new ProcessBuilder(
+                program.toString(),
+                directory.toString(),
+                Integer.toString(Math.ceilDiv(MB_PER_SECOND, SLOWDOWN)),
+                Integer.toString(OPERATIONS_PER_SECOND / SLOWDOWN))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     String device = script.inputReader().readLine();

@@ -2,6 +2,7 @@ package io.millrace.bench.workload;
 
 import io.millrace.bench.cluster.Clients;
 import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.LimitedDisk;
 import io.millrace.bench.cluster.Machine;
 import io.millrace.bench.report.Figure;
 import java.io.File;
@@ -14,10 +15,12 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A consumer reads a backlog that is not in the page cache, beside a steady producer. The backlog
  * has about 300 MB for each second of the run's length, and at most 3 GB.
+ *
+ * @param content of the producer's records
  */
-public record ColdRead() implements Workload {
+public record ColdRead(Content content) implements Workload {
   private static final int PARTITIONS = 6;
-  private static final int RECORDS_PER_SECOND = 30_000;
+  private static final int RECORDS_PER_SECOND = 30_000 / LimitedDisk.SLOWDOWN;
 
   private static final int RECORD_BYTES = 1024;
 
@@ -26,11 +29,11 @@ public record ColdRead() implements Workload {
 
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
-    long records = 300_000 * Math.min(10, length.toSeconds());
+    long records = 300_000 * Math.min(10, length.toSeconds()) / LimitedDisk.SLOWDOWN;
     List<TopicPartition> backlog = writeOnce(cluster, "backlog", records);
     writeOnce(cluster, "newer", NEWER_RECORDS_PER_NODE * cluster.size());
     Machine.sync();
-    try (var load = new SteadyLoad(cluster, RECORDS_PER_SECOND);
+    try (var load = new SteadyLoad(cluster, RECORDS_PER_SECOND, content);
         var reader = new Reader(cluster, Map.of("auto.offset.reset", "earliest"))) {
       reader.assign(backlog);
       evict(cluster, backlog);

@@ -21,7 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * Usually one producer and a reader. A run ends when every record is acknowledged, read and on
  * disk.
  */
-public record Flow(int partitions, Map<String, String> producer, Set<Trait> traits)
+public record Flow(int partitions, Map<String, String> producer, Content content, Set<Trait> traits)
     implements Workload {
   public enum Trait {
     /** Each record has a key of its own, so all partitions get small batches. */
@@ -61,13 +61,17 @@ public record Flow(int partitions, Map<String, String> producer, Set<Trait> trai
   private static final Duration LEAD_IN = Duration.ofSeconds(1);
 
   private static Flow of(int partitions, Map<String, String> producer, Trait... traits) {
-    return new Flow(partitions, producer, Set.of(traits));
+    return new Flow(partitions, producer, Content.LETTERS, Set.of(traits));
   }
 
   public Flow with(Trait trait) {
     Set<Trait> all = EnumSet.of(trait);
     all.addAll(traits);
-    return new Flow(partitions, producer, all);
+    return new Flow(partitions, producer, content, all);
+  }
+
+  public Flow with(Content other) {
+    return new Flow(partitions, producer, other, traits);
   }
 
   @Override
@@ -83,7 +87,7 @@ public record Flow(int partitions, Map<String, String> producer, Set<Trait> trai
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
     String topic = createOnce(cluster);
-    var payload = new Payload(RECORD_BYTES);
+    var payload = new Payload(RECORD_BYTES, content);
     Map<String, String> connection = has(Trait.TLS) ? cluster.tlsClientSettings() : Map.of();
     Map<String, String> settings = new HashMap<>(producer);
     settings.putAll(connection);

@@ -78,7 +78,9 @@ public record Move() implements Workload {
     String written = "beside-move";
     int partitions = Flow.STEADY.partitions();
     cluster.clients().createOnce(written, partitions, cluster.size());
-    try (var load = new SteadyLoad(cluster, written, 3_000, partitions, Flow.STEADY.producer());
+    try (var load =
+            new SteadyLoad(
+                cluster, written, 3_000, partitions, Flow.STEADY.producer(), Content.LETTERS);
         var reader = new Reader(cluster, Map.of())) {
       reader.assign(Clients.partitions(written, partitions));
       reader.start(value -> {});

@@ -1,29 +1,31 @@
 package io.millrace.bench.workload;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Keys, and values of random text that compresses to about 40 %. */
+/** Keys and values. */
 public final class Payload {
+  /** Enough that values rarely repeat within the reach of a compressor. */
+  private static final int DISTINCT_BYTES = 16 << 20;
+
   private final byte[][] values;
 
   Payload(int valueBytes) {
-    var random = new Random(1);
-    values = Stream.generate(() -> text(valueBytes, random)).limit(512).toArray(byte[][]::new);
+    this(valueBytes, Content.LETTERS);
+  }
+
+  Payload(int valueBytes, Content content) {
+    var random = new SplittableRandom(1);
+    values =
+        Stream.generate(() -> content.value(valueBytes, random))
+            .limit(Math.ceilDiv(DISTINCT_BYTES, valueBytes))
+            .toArray(byte[][]::new);
   }
 
   /** Returns one value of this length. A disk or a file system could skip a value of zeros. */
   public static byte[] of(int valueBytes) {
-    return text(valueBytes, new Random(1));
-  }
-
-  private static byte[] text(int length, Random random) {
-    byte[] text = new byte[length];
-    for (int i = 0; i < length; i++) {
-      text[i] = (byte) ('a' + random.nextInt(8));
-    }
-    return text;
+    return Content.LETTERS.value(valueBytes, new SplittableRandom(1));
   }
 
   static byte[] key(long index) {

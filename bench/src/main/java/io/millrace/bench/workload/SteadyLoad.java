@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class SteadyLoad implements AutoCloseable {
   static final String TOPIC = "steady";
   private static final int PARTITIONS = 6;
+  private static final Map<String, String> NO_LINGER = Map.of("linger.ms", "0");
 
-  private final Payload payload = new Payload(1024);
+  private final Payload payload;
   private final Histogram nanos = new SynchronizedHistogram(3);
   private final KafkaProducer<byte[], byte[]> producer;
   private final String topic;
@@ -29,12 +30,16 @@ final class SteadyLoad implements AutoCloseable {
   private volatile @Nullable Exception failed;
 
   SteadyLoad(Cluster cluster, int recordsPerSecond) throws Exception {
-    this(cluster, sharedTopic(cluster), recordsPerSecond);
+    this(cluster, recordsPerSecond, Content.LETTERS);
+  }
+
+  SteadyLoad(Cluster cluster, int recordsPerSecond, Content content) throws Exception {
+    this(cluster, sharedTopic(cluster), recordsPerSecond, PARTITIONS, NO_LINGER, content);
   }
 
   /** Writes to a topic that exists. */
   SteadyLoad(Cluster cluster, String topic, int recordsPerSecond) throws Exception {
-    this(cluster, topic, recordsPerSecond, PARTITIONS, Map.of("linger.ms", "0"));
+    this(cluster, topic, recordsPerSecond, PARTITIONS, NO_LINGER, Content.LETTERS);
   }
 
   SteadyLoad(
@@ -42,8 +47,10 @@ final class SteadyLoad implements AutoCloseable {
       String topic,
       int recordsPerSecond,
       int partitions,
-      Map<String, String> settings)
+      Map<String, String> settings,
+      Content content)
       throws Exception {
+    this.payload = new Payload(1024, content);
     this.topic = topic;
     this.partitions = partitions;
     producer = cluster.clients().producer(settings);
