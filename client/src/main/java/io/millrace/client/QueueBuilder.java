@@ -16,7 +16,7 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
   private String groupId;
   private String clientRack = "";
   private int concurrency = 1;
-  private int prefetch;
+  private int prefetch = QueueConfig.AUTOMATIC_PREFETCH;
   private Duration maxRenewal = Duration.ofHours(1);
 
   QueueBuilder(String topic, Deserializer<K> keys, Deserializer<V> values) {
@@ -69,8 +69,13 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
   }
 
   /**
-   * How many messages to fetch ahead of the handlers: 0 to 10,000. This speeds up quick handlers,
-   * but keeps these messages from other receivers. Default: 0.
+   * How many messages to fetch ahead of the handlers: 0 to 10,000, or {@link
+   * QueueConfig#AUTOMATIC_PREFETCH}. This speeds up quick handlers, but keeps these messages from
+   * other receivers.
+   *
+   * <p>By default, the queue fetches as many as its handlers finish in 20 ms, and at most 500. If
+   * one of them has to wait for 0.1 to 0.2 s, they all go back, which uses none of their attempts.
+   * Kafka's brokers cannot take them back, so with those the default is 0.
    *
    * <p>The queue stops fetching when it holds {@code concurrency + prefetch} messages, or when 16
    * MiB of batches are waiting. Fetches that already wait at other brokers can still deliver their

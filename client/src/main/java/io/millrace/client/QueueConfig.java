@@ -13,6 +13,9 @@ public record QueueConfig(
     Duration maxRenewal,
     String clientRack) {
 
+  /** The default of {@link QueueBuilder#prefetch}: as many messages as suit the handlers' speed. */
+  public static final int AUTOMATIC_PREFETCH = -1;
+
   public QueueConfig {
     String problem = TopicNames.problem(topic);
     if (problem != null) {
@@ -22,7 +25,7 @@ public record QueueConfig(
       throw new IllegalArgumentException("group.id is empty");
     }
     Checks.range("concurrency", concurrency, 1, 1_000);
-    Checks.range("prefetch", prefetch, 0, 10_000);
+    Checks.range("prefetch", prefetch, AUTOMATIC_PREFETCH, 10_000);
     maxRenewal = Checks.notNegative("maxRenewal", maxRenewal);
   }
 }

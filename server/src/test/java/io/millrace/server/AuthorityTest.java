@@ -229,7 +229,8 @@ class AuthorityTest {
 
   /** In the session that the fetch has opened. */
   private static ShareAcknowledgeRequest malformedAcknowledgement(Uuid topicId) {
-    var batch = new ShareAcknowledgeRequest.AcknowledgementBatch(9, 3, List.of((byte) 7), "");
+    var batch =
+        new ShareAcknowledgeRequest.AcknowledgementBatch(9, 3, List.of((byte) 7), "", false);
     var partition = new ShareAcknowledgeRequest.AcknowledgePartition(0, List.of(batch));
     return new ShareAcknowledgeRequest(
         GROUP,

@@ -400,7 +400,8 @@ class WideRequestsTest {
     });
 
     var accept =
-        List.of(new ShareAcknowledgeRequest.AcknowledgementBatch(0, 0, List.of((byte) 1), ""));
+        List.of(
+            new ShareAcknowledgeRequest.AcknowledgementBatch(0, 0, List.of((byte) 1), "", false));
     var accepted =
         new AcknowledgeTopic(topic().id(), all(i -> new AcknowledgePartition(i, accept)));
     succeed(new ShareAcknowledgeRequest("queue", "member", epoch.get(), false, List.of(accepted)));

@@ -109,7 +109,7 @@ final class QueueReceiver {
       boolean accepts = process.random.nextInt(8) != 0;
       batches.add(
           new ShareAcknowledgeRequest.AcknowledgementBatch(
-              offset, offset, List.of(accepts ? ACCEPT : RELEASE), ""));
+              offset, offset, List.of(accepts ? ACCEPT : RELEASE), "", false));
       if (accepts) {
         accepted.add(at(offset));
       }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The acknowledgements for one request, in the offset order that brokers require. */
@@ -24,7 +25,7 @@ final class Acknowledgements {
   static final byte REJECT = 3;
   static final byte RENEW = 4;
 
-  private record Answer(byte type, String error) {}
+  private record Answer(byte type, String error, boolean untried) {}
 
   private final Map<Partition, NavigableMap<Long, Answer>> answers = new HashMap<>();
 
@@ -35,11 +36,16 @@ final class Acknowledgements {
           case RELEASE -> RELEASE;
           case REJECT -> REJECT;
         };
-    add(partition, offset, new Answer(type, verdict.error()));
+    add(partition, offset, new Answer(type, verdict.error(), false));
   }
 
   void add(Partition partition, long offset, byte type) {
-    add(partition, offset, new Answer(type, ""));
+    add(partition, offset, new Answer(type, "", false));
+  }
+
+  /** Gives back a message that no handler has seen. Kafka takes that for an ordinary release. */
+  void addUntried(Partition partition, long offset) {
+    add(partition, offset, new Answer(RELEASE, "", true));
   }
 
   private void add(Partition partition, long offset, Answer answer) {
@@ -48,13 +54,21 @@ final class Acknowledgements {
 
   /** Adds those of a request that may not have arrived, except for its renewals. */
   void addOutcomes(Acknowledgements sent) {
-    sent.partitions().forEach(partition -> addOutcomes(sent, partition));
+    sent.partitions().forEach(partition -> addIf(answer -> answer.type != RENEW, sent, partition));
   }
 
-  void addOutcomes(Acknowledgements sent, Partition partition) {
+  /**
+   * Adds the outcomes whose commit has failed. Untried messages need no commit, so they may have
+   * come again already, and a second release would end those new locks.
+   */
+  void addUncommitted(Acknowledgements sent, Partition partition) {
+    addIf(answer -> answer.type != RENEW && !answer.untried, sent, partition);
+  }
+
+  private void addIf(Predicate<Answer> test, Acknowledgements sent, Partition partition) {
     sent.of(partition)
         .forEach((offset, answer) -> {
-          if (answer.type != RENEW) {
+          if (test.test(answer)) {
             add(partition, offset, answer);
           }
         });
@@ -96,9 +110,12 @@ final class Acknowledgements {
               last != null
                   && last.lastOffset() == offset - 1
                   && last.acknowledgeTypes().contains(answer.type)
-                  && last.error().equals(answer.error);
+                  && last.error().equals(answer.error)
+                  && last.untried() == answer.untried;
           long first = continues ? ranges.removeLast().firstOffset() : offset;
-          ranges.add(new AcknowledgementBatch(first, offset, List.of(answer.type), answer.error));
+          ranges.add(
+              new AcknowledgementBatch(
+                  first, offset, List.of(answer.type), answer.error, answer.untried));
         });
     return List.copyOf(ranges);
   }

@@ -7,5 +7,7 @@ import io.millrace.protocol.record.RecordBatch;
  *
  * @param broker the leader that holds the lock
  * @param count the delivery count, from 1
+ * @param isSpare whether it goes back to the broker if it waits too long; see {@link Prefetch}
  */
-record Delivery(int broker, Partition partition, RecordBatch batch, long offset, int count) {}
+record Delivery(
+    int broker, Partition partition, RecordBatch batch, long offset, int count, boolean isSpare) {}

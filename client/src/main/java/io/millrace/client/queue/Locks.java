@@ -2,14 +2,14 @@ package io.millrace.client.queue;
 
 import io.millrace.common.concurrent.ConfinedTo;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that one broker has locked for this receiver and that have no outcome yet. */
-@ConfinedTo("the client's loop")
+@ConfinedTo("the client's loop, except for isValid")
 final class Locks {
 
   private record Key(Partition partition, long offset) {
@@ -21,7 +21,7 @@ final class Locks {
   private record Lock(
       Delivery delivery, long acquiredNanos, long expiresNanos, boolean isInDoubt) {}
 
-  private final Map<Key, Lock> locks = new HashMap<>();
+  private final Map<Key, Lock> locks = new ConcurrentHashMap<>();
 
   /** Replaces an earlier delivery of the same message, whose lock must have expired. */
   void add(Delivery delivery, long nowNanos, long durationNanos) {
@@ -68,12 +68,11 @@ final class Locks {
   /** A renewal for each lock that is younger than {@code maxAge}. */
   Acknowledgements renewals(long nowNanos, Duration maxAge) {
     Acknowledgements renewals = new Acknowledgements();
-    locks.forEach(
-        (key, lock) -> {
-          if (Duration.ofNanos(nowNanos - lock.acquiredNanos).compareTo(maxAge) < 0) {
-            renewals.add(key.partition, key.offset, Acknowledgements.RENEW);
-          }
-        });
+    locks.forEach((key, lock) -> {
+      if (Duration.ofNanos(nowNanos - lock.acquiredNanos).compareTo(maxAge) < 0) {
+        renewals.add(key.partition, key.offset, Acknowledgements.RENEW);
+      }
+    });
     return renewals;
   }
 

@@ -8,16 +8,22 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.MissingTopics;
+import io.millrace.client.queue.WaitingMessages.Message;
 import io.millrace.common.concurrent.ConfinedTo;
 import io.millrace.common.concurrent.TaskFailures;
 import io.millrace.protocol.record.Record;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,8 +34,11 @@ import org.slf4j.LoggerFactory;
  * fewer than {@code concurrency + prefetch} messages are waiting or being handled. Never starts a
  * handler for a message whose lock is known to be lost. A handler that throws {@link
  * OutageException} gets its message again after a pause.
+ *
+ * <p>A handler's thread takes its next message itself, because waking the loop and being woken
+ * again would cost more than a quick handler.
  */
-@ConfinedTo("the client's loop")
+@ConfinedTo("the client's loop, except where a method says otherwise")
 final class Receiver implements ShareSession.Listener {
 
   /** The phases, in their order. */
@@ -43,8 +52,13 @@ final class Receiver implements ShareSession.Listener {
     LEAVING
   }
 
+  private record Handled(Delivery delivery, Verdict verdict, long tookNanos) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
   private static final long OUTAGE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** While messages keep a handler busy, its outcomes gather this long for one acknowledgement. */
+  private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final QueueConfig config;
   private final ClusterClient cluster;
@@ -52,12 +66,17 @@ final class Receiver implements ShareSession.Listener {
   private final Executor handlerThreads;
   private final BiFunction<Delivery, Record, Verdict> handler;
   private final ShareMembership membership;
-  private final Map<Integer, ShareSession> sessions = new HashMap<>();
+  private final Map<Integer, ShareSession> sessions = new ConcurrentHashMap<>();
   private final Map<Integer, Set<Partition>> byLeader = new HashMap<>();
   private final WaitingMessages waiting = new WaitingMessages();
+  private final Queue<Handled> handled = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean gathering = new AtomicBoolean();
+  private final Prefetch prefetch;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private Set<Partition> assigned = Set.of();
   private Phase phase = Phase.RECEIVING;
+  private volatile boolean stopping;
+  private boolean watchesSpare;
   private int running;
   private @Nullable Throwable failure;
 
@@ -72,6 +91,7 @@ final class Receiver implements ShareSession.Listener {
     this.memberId = memberId;
     this.handlerThreads = handlerThreads;
     this.handler = handler;
+    this.prefetch = new Prefetch(config.concurrency());
     this.membership = new ShareMembership(config, cluster, memberId, this::assign, this::fail);
   }
 
@@ -88,7 +108,14 @@ final class Receiver implements ShareSession.Listener {
     membership.heartbeat();
   }
 
+  /** Any thread. If a handler calls it, that handler gets no further message. */
   void stop() {
+    stopping = true;
+    cluster.runOnLoop(this::finish);
+  }
+
+  private void finish() {
+    stopping = true;
     if (phase == Phase.RECEIVING) {
       phase = Phase.FINISHING;
       advance();
@@ -100,12 +127,13 @@ final class Receiver implements ShareSession.Listener {
     if (failure == null) {
       failure = cause;
     }
-    stop();
+    finish();
   }
 
   @Override
-  public void delivered(Delivery delivery) {
-    waiting.add(delivery);
+  public void delivered(List<Delivery> deliveries) {
+    waiting.addAll(deliveries);
+    watchSpare();
   }
 
   @Override
@@ -114,7 +142,7 @@ final class Receiver implements ShareSession.Listener {
       return;
     }
     sessions.values().forEach(ShareSession::flush);
-    if (phase == Phase.RECEIVING) {
+    if (!stopping) {
       startHandlers();
       fetch();
     }
@@ -152,66 +180,149 @@ final class Receiver implements ShareSession.Listener {
 
   /** Any leader may have the next message, so each is asked for a part. */
   private void fetch() {
-    int capacity = config.concurrency() + config.prefetch();
+    boolean isAutomatic = config.prefetch() == QueueConfig.AUTOMATIC_PREFETCH;
+    int ahead = isAutomatic ? spareMessages() : config.prefetch();
+    int capacity = config.concurrency() + ahead;
     int free = capacity - running - waiting.size();
     // Waiting until half of the prefetched messages are gone avoids a request for each message.
-    if (free > config.prefetch() / 2 && !waiting.isFull() && !byLeader.isEmpty()) {
+    if (free > ahead / 2 && !waiting.isFull() && !byLeader.isEmpty()) {
       int bytes = WaitingMessages.MAX_BYTES / byLeader.size();
       int part = Math.min(free, (capacity + byLeader.size() - 1) / byLeader.size());
-      byLeader.forEach((broker, partitions) -> session(broker).fetch(partitions, part, bytes));
+      byLeader.forEach((broker, partitions) ->
+          session(broker).fetch(partitions, part, bytes, isAutomatic && ahead > 0));
     }
+  }
+
+  /** None unless they can go back for free, which Kafka's brokers do not offer. */
+  private int spareMessages() {
+    for (int broker : byLeader.keySet()) {
+      if (!session(broker).takesUntried()) {
+        return 0;
+      }
+    }
+    return prefetch.messages();
+  }
+
+  /** Gives all spare messages back if the first of them is still waiting after a while. */
+  @SuppressWarnings("ReferenceEquality") // a message that went back can come again
+  private void watchSpare() {
+    Delivery first = watchesSpare ? null : waiting.firstSpare();
+    if (first == null) {
+      return;
+    }
+    watchesSpare = true;
+    Runnable check =
+        () -> {
+          watchesSpare = false;
+          if (phase == Phase.LEAVING) {
+            return;
+          }
+          if (waiting.firstSpare() == first) {
+            prefetch.startOver();
+            waiting.removeSpare().forEach(spare -> session(spare.broker()).giveBack(spare));
+            advance();
+          }
+          watchSpare();
+        };
+    cluster.loop().schedule(check, Prefetch.MAX_WAIT_NANOS);
   }
 
   private void startHandlers() {
-    while (running < config.concurrency() && waiting.size() > 0) {
-      Delivery delivery = waiting.remove();
-      if (session(delivery.broker()).checkLock(delivery)) {
-        Record content;
-        try {
-          content = waiting.read(delivery);
-        } catch (RuntimeException | Error unreadable) {
-          fail(unreadable);
-          return;
-        }
-        running++;
-        handle(delivery, content);
+    while (running < config.concurrency() && !stopping) {
+      Message message;
+      try {
+        message = waiting.takeFirst(delivery -> session(delivery.broker()).checkLock(delivery));
+      } catch (RuntimeException | Error unreadable) {
+        fail(unreadable);
+        return;
       }
+      if (message == null) {
+        return;
+      }
+      running++;
+      handleFrom(message);
     }
   }
 
-  private void handle(Delivery delivery, Record content) {
-    CompletableFuture.supplyAsync(() -> handler.apply(delivery, content), handlerThreads)
+  private void handleFrom(Message first) {
+    CompletableFuture.supplyAsync(() -> handleWhileWaiting(first), handlerThreads)
         .handleAsync(
-            (verdict, thrown) -> {
-              if (thrown != null && thrown.getCause() instanceof OutageException) {
-                cluster.loop().schedule(() -> handleAgain(delivery, content), OUTAGE_PAUSE_NANOS);
+            (inOutage, thrown) -> {
+              collect();
+              if (inOutage != null) {
+                cluster.loop().schedule(() -> handleAgain(inOutage), OUTAGE_PAUSE_NANOS);
               } else {
-                handled(delivery, verdict, thrown);
+                running--;
+                if (thrown != null) {
+                  fail(thrown);
+                }
               }
+              advance();
               return null; // an exception of the application's handler is not our bug
             },
-            cluster.loop())
+            cluster::runOnLoop)
         .exceptionally(TaskFailures::reportIfBug);
   }
 
+  /**
+   * On a handler's thread. Leaves a message with a doubtful lock to the loop.
+   *
+   * @return the message that has met an outage, if one has
+   */
+  private @Nullable Message handleWhileWaiting(Message first) {
+    for (Message message = first; message != null; message = next()) {
+      Delivery delivery = message.delivery();
+      Thread.interrupted(); // an interrupt of the previous message must not fail this one
+      long start = now();
+      try {
+        Verdict verdict = handler.apply(delivery, message.content());
+        handled.add(new Handled(delivery, verdict, now() - start));
+      } catch (OutageException outage) {
+        return message;
+      } catch (RuntimeException | Error thrown) {
+        handled.add(new Handled(delivery, Verdict.of(Outcome.RELEASE), now() - start));
+        throw thrown;
+      }
+    }
+    return null;
+  }
+
+  /** On a handler's thread, whose last outcome must not wait for the end of the next message. */
+  private @Nullable Message next() {
+    Message next = waiting.takeIf(one -> !stopping && session(one.broker()).holdsLock(one));
+    if (next != null && !gathering.getAndSet(true)) {
+      cluster.runOnLoop(() -> cluster.loop().schedule(this::endGathering, GATHER_NANOS));
+    }
+    return next;
+  }
+
+  private void endGathering() {
+    gathering.set(false);
+    collect();
+    advance();
+  }
+
+  /** Passes the handlers' outcomes to their sessions. */
+  private void collect() {
+    for (Handled one = handled.poll(); one != null; one = handled.poll()) {
+      prefetch.handled(one.tookNanos());
+      session(one.delivery().broker()).acknowledge(one.delivery(), one.verdict());
+    }
+  }
+
   /** The message stays locked during an outage, because each release would use up a delivery. */
-  private void handleAgain(Delivery delivery, Record content) {
-    if (phase == Phase.RECEIVING && session(delivery.broker()).checkLock(delivery)) {
-      handle(delivery, content);
+  private void handleAgain(Message message) {
+    Delivery delivery = message.delivery();
+    if (!stopping && session(delivery.broker()).checkLock(delivery)) {
+      handleFrom(message);
     } else {
       running--; // the end of the session gives the message back, and counts no delivery
       advance();
     }
   }
 
-  private void handled(Delivery delivery, @Nullable Verdict verdict, @Nullable Throwable thrown) {
-    running--;
-    session(delivery.broker())
-        .acknowledge(delivery, verdict == null ? Verdict.of(Outcome.RELEASE) : verdict);
-    if (thrown != null) {
-      fail(thrown);
-    }
-    advance();
+  private long now() {
+    return cluster.clock().monotonicNanos();
   }
 
   private ShareSession session(int broker) {

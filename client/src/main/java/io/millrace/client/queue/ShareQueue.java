@@ -106,9 +106,7 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
             (delivery, content) -> handle(delivery, content, handler));
     try {
       runtime.loop().execute(receiver::start);
-      stopRequested
-          .thenRun(() -> runtime.cluster().runOnLoop(receiver::stop))
-          .exceptionally(TaskFailures::reportIfBug);
+      stopRequested.thenRun(receiver::stop).exceptionally(TaskFailures::reportIfBug);
       await(receiver.ended());
     } finally {
       runtime.end();

@@ -1,7 +1,6 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.MillraceException;
-import io.millrace.client.Outcome;
 import io.millrace.client.QueueConfig;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterClient;
@@ -24,6 +23,7 @@ import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,12 +46,12 @@ import org.slf4j.LoggerFactory;
  * arrives behind it. When a request fails as a whole, the session is opened again. Millrace keeps
  * the locks meanwhile, so the outcomes of running handlers still count.
  */
-@ConfinedTo("the client's loop")
+@ConfinedTo("the client's loop, except for holdsLock")
 final class ShareSession {
 
   /** What a session reports. */
   interface Listener {
-    void delivered(Delivery delivery);
+    void delivered(List<Delivery> deliveries);
 
     /** The session may be able to send another request. */
     void advance();
@@ -109,6 +109,9 @@ final class ShareSession {
   /** Whether an acknowledgement was sent after the current fetch, which ends the long poll. */
   private boolean waitEnded;
 
+  /** Whether a message can go back to this broker without using an attempt. */
+  private boolean takesUntried;
+
   private boolean paused;
   private boolean renewalScheduled;
   private boolean renewalDue;
@@ -124,8 +127,10 @@ final class ShareSession {
 
   /**
    * Asks for messages. If a fetch is in flight and lacks some partitions, ends its wait instead.
+   *
+   * @param areSpare see {@link Delivery#isSpare}
    */
-  void fetch(Set<Partition> assigned, int maxRecords, int maxBytes) {
+  void fetch(Set<Partition> assigned, int maxRecords, int maxBytes, boolean areSpare) {
     if (outcomesInDoubt) {
       // A fetch could get those messages again, and the old outcomes would end the new deliveries.
       flush();
@@ -137,17 +142,19 @@ final class ShareSession {
     if (paused || (fetching && waitEnded) || resting.containsAll(assigned)) {
       return;
     }
-    Set<Partition> wanted = without(assigned, resting);
+    Set<Partition> wanted = resting.isEmpty() ? assigned : without(assigned, resting);
     if (fetching) {
       if (inFlight == null && !inSession.containsAll(wanted)) {
         sendAcknowledgements(new Acknowledgements(), false);
       }
       return;
     }
-    sendFetch(wanted, maxRecords, maxBytes, resting.isEmpty() ? MAX_WAIT_MS : SHORT_WAIT_MS);
+    int maxWaitMs = resting.isEmpty() ? MAX_WAIT_MS : SHORT_WAIT_MS;
+    sendFetch(wanted, maxRecords, maxBytes, maxWaitMs, areSpare);
   }
 
-  private void sendFetch(Set<Partition> wanted, int maxRecords, int maxBytes, int maxWaitMs) {
+  private void sendFetch(
+      Set<Partition> wanted, int maxRecords, int maxBytes, int maxWaitMs, boolean areSpare) {
     ShareFetchRequest request =
         ShareFetchRequest.builder()
             .groupId(config.groupId())
@@ -170,20 +177,37 @@ final class ShareSession {
     inSession = wanted;
     fetching = true;
     waitEnded = false;
-    exchange(request, response -> fetched((ShareFetchResponse) response));
+    exchange(request, response -> fetched((ShareFetchResponse) response, areSpare));
+  }
+
+  /** False until the broker has answered. */
+  boolean takesUntried() {
+    return takesUntried;
+  }
+
+  /** Any thread. */
+  boolean holdsLock(Delivery delivery) {
+    return locks.isValid(delivery, now());
   }
 
   /** Whether the message is still locked for this receiver. If not, the session forgets it. */
   boolean checkLock(Delivery delivery) {
-    if (locks.isValid(delivery, now())) {
+    if (holdsLock(delivery)) {
       return true;
     }
     if (locks.isInDoubt(delivery)) {
-      acknowledge(delivery, Verdict.of(Outcome.RELEASE)); // or it would wait until its lock expires
-      outcomesInDoubt = true;
+      giveBack(delivery); // or it would wait until its lock expires
     }
     locks.remove(delivery);
     return false;
+  }
+
+  /** Returns a message that no handler has seen, with the next {@link #flush}. */
+  void giveBack(Delivery delivery) {
+    outcomesInDoubt |= locks.isInDoubt(delivery);
+    if (locks.remove(delivery)) {
+      unsent.addUntried(delivery.partition(), delivery.offset());
+    }
   }
 
   /** Notes the outcome for the next {@link #flush}. */
@@ -204,7 +228,7 @@ final class ShareSession {
     if (broken) {
       // Only a fetch can open a session, and none is due while all handlers are busy.
       if (!fetching && (locks.size() > 0 || !unsent.isEmpty())) {
-        sendFetch(Set.of(), 0, WaitingMessages.MAX_BYTES, 0);
+        sendFetch(Set.of(), 0, WaitingMessages.MAX_BYTES, 0, /* areSpare= */ false);
       }
       return;
     }
@@ -237,16 +261,17 @@ final class ShareSession {
             new ShareAcknowledgeRequest(config.groupId(), memberId, CLOSE_EPOCH, false, List.of()));
   }
 
-  private void fetched(ShareFetchResponse response) {
+  private void fetched(ShareFetchResponse response, boolean areSpare) {
     requireSuccess(response.errorCode(), response.errorMessage());
     fetching = false;
     broken = false;
+    takesUntried = response.takesUntried();
     noteLockDuration(response.acquisitionLockTimeoutMs());
     for (var topic : response.responses()) {
       for (var data : topic.partitions()) {
         Partition partition = new Partition(topic.topicId(), data.partitionIndex());
         if (data.errorCode() == ErrorCode.NONE.code()) {
-          unpack(partition, data);
+          unpack(partition, data, areSpare);
         } else {
           partitionFailed(partition, failure(data.errorCode(), data.errorMessage()));
         }
@@ -259,7 +284,8 @@ final class ShareSession {
   }
 
   /** A response can have records that were not acquired, and acquired offsets without a record. */
-  private void unpack(Partition partition, ShareFetchResponse.PartitionData data) {
+  private void unpack(
+      Partition partition, ShareFetchResponse.PartitionData data, boolean areSpare) {
     Map<Long, Short> counts = new HashMap<>();
     for (var range : data.acquiredRecords()) {
       for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
@@ -268,6 +294,7 @@ final class ShareSession {
     }
     MemoryRecords records =
         data.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
+    List<Delivery> deliveries = new ArrayList<>();
     byte forTheRest = Acknowledgements.GAP;
     try {
       for (RecordBatch view : records.batches()) {
@@ -279,9 +306,10 @@ final class ShareSession {
         for (Record record : batch.isControl() ? List.<Record>of() : batch.records()) {
           Short count = counts.remove(record.offset());
           if (count != null) {
-            Delivery delivery = new Delivery(broker, partition, batch, record.offset(), count);
+            Delivery delivery =
+                new Delivery(broker, partition, batch, record.offset(), count, areSpare);
             locks.add(delivery, now(), lockNanos);
-            listener.delivered(delivery);
+            deliveries.add(delivery);
           }
         }
       }
@@ -293,6 +321,7 @@ final class ShareSession {
           corrupt.getMessage());
       forTheRest = Acknowledgements.RELEASE;
     }
+    listener.delivered(deliveries);
     for (long offset : counts.keySet()) {
       unsent.add(partition, offset, forTheRest);
     }
@@ -334,7 +363,7 @@ final class ShareSession {
             locks.renewed(partition, sent.offsetsOf(partition), sentNanos + lockNanos);
           }
         } else if (!renews && error.isRetriable() && !hasMoved(error)) {
-          unsent.addOutcomes(sent, partition);
+          unsent.addUncommitted(sent, partition);
           pause();
         } else {
           LOG.warn(
@@ -413,6 +442,7 @@ final class ShareSession {
     generation++;
     epoch = OPEN_EPOCH;
     inSession = Set.of();
+    takesUntried = false; // the broker may return with another release
     locks.doubt();
     outcomesInDoubt = true;
     renewalDue = true;

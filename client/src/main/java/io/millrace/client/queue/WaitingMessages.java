@@ -1,6 +1,5 @@
 package io.millrace.client.queue;
 
-import io.millrace.common.concurrent.ConfinedTo;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
@@ -9,16 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that wait for a handler. They stay in their batches as fetched, and only the first
  * batch is decompressed, so their memory does not depend on how well they are compressed.
+ *
+ * <p>Any thread.
  */
-@ConfinedTo("the client's loop")
 final class WaitingMessages {
   /** The limit for the waiting batches, and also for the responses of all brokers together. */
   static final int MAX_BYTES = 16 << 20;
+
+  record Message(Delivery delivery, Record content) {}
 
   private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
   private long bytes;
@@ -26,14 +30,57 @@ final class WaitingMessages {
   private Iterator<Record> unread = Collections.emptyIterator();
 
   /** The messages of a batch must be added together, and in their order. */
-  void add(Delivery delivery) {
+  synchronized void addAll(List<Delivery> more) {
+    more.forEach(this::add);
+  }
+
+  private void add(Delivery delivery) {
     if (!isIn(delivery.batch(), deliveries.peekLast())) {
       bytes += delivery.batch().sizeInBytes();
     }
     deliveries.add(delivery);
   }
 
-  Delivery remove() {
+  /** Removes the first message if it passes the test; otherwise null. */
+  synchronized @Nullable Message takeIf(Predicate<Delivery> test) {
+    Delivery first = deliveries.peek();
+    return first != null && test.test(first) ? new Message(first, read(remove())) : null;
+  }
+
+  /** Removes messages up to the first one that passes the test, and returns that one or null. */
+  synchronized @Nullable Message takeFirst(Predicate<Delivery> test) {
+    while (!deliveries.isEmpty()) {
+      Delivery first = remove();
+      if (test.test(first)) {
+        return new Message(first, read(first));
+      }
+    }
+    return null;
+  }
+
+  /** The spare message that has waited longest, or null. */
+  synchronized @Nullable Delivery firstSpare() {
+    return deliveries.stream().filter(Delivery::isSpare).findFirst().orElse(null);
+  }
+
+  synchronized List<Delivery> removeSpare() {
+    List<Delivery> all = List.copyOf(deliveries);
+    deliveries.clear();
+    bytes = 0;
+    forgetBatch();
+    all.stream().filter(delivery -> !delivery.isSpare()).forEach(this::add);
+    return all.stream().filter(Delivery::isSpare).toList();
+  }
+
+  synchronized int size() {
+    return deliveries.size();
+  }
+
+  synchronized boolean isFull() {
+    return bytes >= MAX_BYTES;
+  }
+
+  private Delivery remove() {
     Delivery delivery = deliveries.remove();
     if (!isIn(delivery.batch(), deliveries.peek())) {
       bytes -= delivery.batch().sizeInBytes();
@@ -42,7 +89,7 @@ final class WaitingMessages {
   }
 
   /** The content of the message that was removed last. */
-  Record read(Delivery delivery) {
+  private Record read(Delivery delivery) {
     if (!isIn(delivery.batch(), lastRead)) {
       unread = delivery.batch().records().iterator();
     }
@@ -52,19 +99,15 @@ final class WaitingMessages {
       record = unread.next();
     }
     if (!isIn(delivery.batch(), deliveries.peek())) {
-      lastRead = null;
-      unread = Collections.emptyIterator();
+      forgetBatch();
     }
     // With a view, each running handler could keep another decompressed batch in memory.
     return delivery.batch().compression() == Compression.NONE ? record : copyOf(record);
   }
 
-  int size() {
-    return deliveries.size();
-  }
-
-  boolean isFull() {
-    return bytes >= MAX_BYTES;
+  private void forgetBatch() {
+    lastRead = null;
+    unread = Collections.emptyIterator();
   }
 
   private static boolean isIn(RecordBatch batch, @Nullable Delivery delivery) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.OutageException;
 import io.millrace.client.Outcome;
 import io.millrace.client.Queue;
+import io.millrace.client.QueueConfig;
 import io.millrace.client.simulated.ScriptedLinks;
 import io.millrace.client.simulated.SimulatedClient;
 import io.millrace.common.concurrent.ManualLoop;
@@ -30,11 +31,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A receiver with two handlers, against scripted brokers in simulated time. */
 class ReceiverTest {
@@ -48,13 +53,16 @@ class ReceiverTest {
   private final List<Long> handled = new ArrayList<>();
   private final List<Long> accepted = new ArrayList<>();
   private final List<Long> renewed = new ArrayList<>();
+  private final List<Long> givenBack = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final List<Integer> acceptedBeforeEachFetch = new ArrayList<>();
-  private final Receiver receiver = receiver(1);
+  private final Receiver receiver = receiver(2, 1);
 
   private int valueBytes = 1;
   private Compression compression = Compression.NONE;
   private boolean hasOutage;
+  private boolean takesUntried = true;
+  private LongConsumer work = _ -> {};
   private int leader = 1;
   private int silentBroker = -1;
   private long nextOffset;
@@ -66,11 +74,11 @@ class ReceiverTest {
   private ErrorCode acknowledgeError = ErrorCode.NONE;
   private ErrorCode nextHeartbeatError = ErrorCode.NONE;
 
-  private Receiver receiver(int prefetch) {
+  private Receiver receiver(int concurrency, int prefetch) {
     return new Receiver(
         Queue.builder("jobs")
             .bootstrapServers("localhost:1")
-            .concurrency(2)
+            .concurrency(concurrency)
             .prefetch(prefetch)
             .maxRenewal(Duration.ofSeconds(20))
             .config(),
@@ -82,6 +90,7 @@ class ReceiverTest {
             throw new OutageException("the registry is down", null);
           }
           handled.add(content.offset());
+          work.accept(content.offset());
           return Verdict.of(Outcome.ACCEPT);
         });
   }
@@ -100,8 +109,8 @@ class ReceiverTest {
 
     finishHandlers();
 
-    assertThat(accepted).containsExactly(0L, 1L);
-    assertThat(nextOffset).isEqualTo(5);
+    assertThat(accepted).containsExactlyInAnyOrder(0L, 1L, 2L);
+    assertThat(nextOffset).isEqualTo(6);
   }
 
   @Test
@@ -116,7 +125,7 @@ class ReceiverTest {
     hasOutage = false;
     finishHandlers();
 
-    assertThat(accepted).containsExactly(0L, 1L);
+    assertThat(accepted).containsExactlyInAnyOrder(0L, 1L, 2L);
   }
 
   @Test
@@ -135,21 +144,96 @@ class ReceiverTest {
     valueBytes = 1 << 20;
     long before = nextOffset;
 
-    loop.run(receiver(100)::start);
+    loop.run(receiver(2, 100)::start);
     loop.advanceMillis(1_000);
 
     assertThat(nextOffset - before).isEqualTo(16);
   }
 
   @Test
-  void compressedMessages_reachTheirHandlersInOrder() {
+  void compressedMessages_reachTheirHandlersOnce() {
     compression = Compression.GZIP;
 
     for (int i = 0; i < 3; i++) {
       finishHandlers();
     }
 
-    assertThat(handled).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+    assertThat(handled).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 501", "false, 1"})
+  void quickHandler_getsSpareMessages_onlyIfTheyCanGoBack(boolean canGoBack, int perFetch) {
+    takesUntried = canGoBack;
+    startSingleHandler();
+    runQuickly(30);
+    long before = nextOffset;
+
+    runQuickly(1);
+
+    assertThat(nextOffset - before).isEqualTo(perFetch);
+  }
+
+  @Test
+  void duringASlowMessage_earlierOnesAreAccepted_andSpareOnesGoBack() {
+    startSingleHandler();
+    runQuickly(30);
+    long slow = nextOffset - 10;
+    List<Long> acceptedMeanwhile = new ArrayList<>();
+    work =
+        offset -> {
+          if (offset == slow) {
+            IntStream.range(0, 50).forEach(_ -> loop.advanceMillis(5));
+            acceptedMeanwhile.addAll(accepted);
+          }
+        };
+
+    runningHandlers.remove().run();
+
+    assertThat(handled.getLast()).isEqualTo(slow);
+    assertThat(acceptedMeanwhile.getLast()).isEqualTo(slow - 1);
+    assertThat(givenBack)
+        .containsExactlyElementsOf(LongStream.range(slow + 1, nextOffset).boxed().toList());
+  }
+
+  @Test
+  void handlerThatStopsTheReceiver_getsNoFurtherMessage() {
+    work = _ -> receiver.stop();
+
+    runningHandlers.remove().run();
+
+    assertThat(handled).containsExactly(0L);
+  }
+
+  @Test
+  void interruptOfOneMessage_doesNotReachTheNext() {
+    List<Boolean> interrupted = new ArrayList<>();
+    work =
+        offset -> {
+          interrupted.add(Thread.currentThread().isInterrupted());
+          if (offset == 0) {
+            Thread.currentThread().interrupt();
+          }
+        };
+
+    runningHandlers.remove().run();
+
+    assertThat(interrupted).containsExactly(false, false);
+  }
+
+  /** Replaces the usual receiver by one with the default settings. */
+  private void startSingleHandler() {
+    loop.run(receiver::stop);
+    finishHandlers();
+    loop.run(receiver(1, QueueConfig.AUTOMATIC_PREFETCH)::start);
+    loop.advanceMillis(200);
+  }
+
+  private void runQuickly(int roundTrips) {
+    for (int i = 0; i < roundTrips; i++) {
+      runningHandlers.remove().run();
+      loop.advanceMillis(10);
+    }
   }
 
   @Test
@@ -173,7 +257,7 @@ class ReceiverTest {
     finishHandlers();
     finishHandlers();
 
-    assertThat(handled).containsExactly(0L, 1L, 3L, 4L);
+    assertThat(handled).containsExactlyInAnyOrder(0L, 1L, 3L, 4L, 5L);
   }
 
   @Test
@@ -185,8 +269,8 @@ class ReceiverTest {
     finishHandlers();
     finishHandlers();
 
-    assertThat(handled).containsExactly(0L, 1L, 3L, 4L);
-    assertThat(accepted).containsExactly(3L, 4L);
+    assertThat(handled).containsExactlyInAnyOrder(0L, 1L, 3L, 4L, 5L);
+    assertThat(accepted).containsExactlyInAnyOrder(3L, 4L, 5L);
   }
 
   @Test
@@ -239,7 +323,7 @@ class ReceiverTest {
 
     finishHandlers();
 
-    assertThat(accepted).containsExactly(3L, 4L);
+    assertThat(accepted).containsExactlyInAnyOrder(3L, 4L, 5L);
   }
 
   @Test
@@ -393,6 +477,7 @@ class ReceiverTest {
             .build();
     return ShareFetchResponse.builder()
         .acquisitionLockTimeoutMs(LOCK_MS)
+        .takesUntried(takesUntried)
         .responses(
             List.of(new ShareFetchResponse.ShareFetchableTopicResponse(TOPIC, List.of(data))))
         .build();
@@ -404,7 +489,9 @@ class ReceiverTest {
     } else if (acknowledgeError == ErrorCode.NONE && !request.topics().isEmpty()) {
       for (var range : request.topics().get(0).partitions().get(0).acknowledgementBatches()) {
         List<Long> offsets =
-            range.acknowledgeTypes().contains(Acknowledgements.ACCEPT) ? accepted : renewed;
+            range.acknowledgeTypes().contains(Acknowledgements.ACCEPT)
+                ? accepted
+                : range.untried() ? givenBack : renewed;
         LongStream.rangeClosed(range.firstOffset(), range.lastOffset()).forEach(offsets::add);
       }
     }

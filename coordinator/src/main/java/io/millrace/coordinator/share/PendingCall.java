@@ -129,7 +129,7 @@ final class PendingCall {
           : host.afterCommit(
               call.caller().readsView()
                   ? running.answer(call.memberId(), verdicts)
-                  : running.partition().acknowledge(call.memberId(), verdicts));
+                  : running.acknowledge(call.memberId(), verdicts));
     } catch (CoordinatorException refused) {
       return CompletableFuture.completedFuture(refused.error());
     }

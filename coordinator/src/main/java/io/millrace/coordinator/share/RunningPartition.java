@@ -240,17 +240,27 @@ final class RunningPartition {
     partition.onBuffered(member, acquired);
   }
 
+  /** See {@link SharePartition#acknowledge}. */
+  ErrorCode acknowledge(String member, List<Acknowledgement> acknowledgements) {
+    acknowledgements.forEach(this::touchIfReturned);
+    return partition().acknowledge(member, acknowledgements);
+  }
+
   /** See {@link SharePartition#answer}. Returns the last error. */
   ErrorCode answer(String member, List<Acknowledgement> singleRecords) {
     ErrorCode result = ErrorCode.NONE;
     for (Acknowledgement one : singleRecords) {
       ErrorCode error = partition().answer(member, one.from(), one.type());
       result = error == ErrorCode.NONE ? result : error;
-      if (one.type() == Acknowledgement.Type.RETURN) {
-        touch(); // no commit follows that would wake the waiting fetches
-      }
+      touchIfReturned(one);
     }
     return result;
+  }
+
+  private void touchIfReturned(Acknowledgement one) {
+    if (one.type() == Acknowledgement.Type.RETURN) {
+      touch(); // no commit follows that would wake the waiting fetches
+    }
   }
 
   /** See {@link SharePartition#onClientGone}. */

@@ -68,6 +68,11 @@ public enum ClientSoftware {
     return this == APACHE_JAVA || this == MILLRACE || this == FRANZ_GO;
   }
 
+  /** Whether it can give back messages of a queue that no handler has seen. */
+  public boolean givesBackUntried() {
+    return this == MILLRACE;
+  }
+
   /** Whether a retriable error makes it send the next heartbeat after {@code retry.backoff.ms}. */
   public boolean retriesHeartbeatsEarly() {
     return this == APACHE_JAVA;

@@ -5,6 +5,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.Outcome;
 import io.millrace.client.Queue;
 import io.millrace.client.QueueBuilder;
+import io.millrace.client.QueueConfig;
 import io.millrace.client.QueueMessage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
@@ -83,8 +84,9 @@ final class QueueReceiveCommand implements Callable<Integer> {
       names = "--prefetch",
       paramLabel = "N",
       description =
-          "Messages to fetch ahead. Faster, but other receivers cannot get them. Default: 0.")
-  private int prefetch;
+          "Messages to fetch ahead, which other receivers cannot get. Default: up to 500 while the"
+              + " output keeps up.")
+  private int prefetch = QueueConfig.AUTOMATIC_PREFETCH;
 
   private final AtomicLong printed = new AtomicLong();
   private volatile long lastMessageNanos;

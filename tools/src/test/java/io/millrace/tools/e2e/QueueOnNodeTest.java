@@ -168,6 +168,31 @@ class QueueOnNodeTest {
   }
 
   @Test
+  void messagesBehindASlowOne_goToAnotherReceiver_withoutUsingAnAttempt() {
+    int count = 300;
+    run("queue create mixed --partitions 1");
+    run("queue send mixed " + "job ".repeat(count).strip());
+    Queue<String, String> first = builder("mixed").build();
+    Queue<String, String> second = builder("mixed").build();
+    List<Integer> attempts = new CopyOnWriteArrayList<>();
+
+    first.receive(message -> {
+      attempts.add(message.deliveryCount());
+      if (attempts.size() == 100) {
+        second.receive(other -> {
+          attempts.add(other.deliveryCount());
+          if (attempts.size() == count) {
+            second.stop();
+          }
+        });
+        first.stop();
+      }
+    });
+
+    assertThat(attempts).hasSize(count).containsOnly(1);
+  }
+
+  @Test
   void sendThenReceive_obeysDelaysAndPrioritiesWithoutSetup() {
     run("queue send ranked tomorrow --delay 1d --priority 9");
     run("queue send ranked overdue --deliver-at 2020-01-01 --priority 0");

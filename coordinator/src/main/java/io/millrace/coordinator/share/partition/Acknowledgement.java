@@ -19,7 +19,7 @@ public record Acknowledgement(long from, long to, Type type, String error) {
     REJECT,
     /** Renews the lock (KIP-1222). */
     RENEW,
-    /** Gives back a record that was not tried. Only views have this type; it has no number. */
+    /** Gives back a record that was not tried. It has no number of its own. */
     RETURN
   }
 }

@@ -51,7 +51,8 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
                     batch.firstOffset(),
                     batch.lastOffset(),
                     batch.acknowledgeTypes(),
-                    batch.error()));
+                    batch.error(),
+                    batch.untried()));
       }
     }
     return share

@@ -47,7 +47,12 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequest> {
             .acknowledgementBatches()
             .forEach(batch ->
                 share.acknowledge(
-                    key, batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes(), ""));
+                    key,
+                    batch.firstOffset(),
+                    batch.lastOffset(),
+                    batch.acknowledgeTypes(),
+                    "",
+                    /* untried= */ false));
       }
     }
     String problem = problem(request, share);
@@ -105,6 +110,7 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequest> {
     return ShareFetchResponse.builder()
         .errorCode(reply.error().code())
         .acquisitionLockTimeoutMs(reply.lockDurationMs())
+        .takesUntried(context.peer().software().givesBackUntried())
         .responses(
             share.topics(
                 reply,

@@ -95,8 +95,18 @@ final class ShareRequest {
     return !acknowledgements.isEmpty();
   }
 
-  /** Adds a batch of acknowledgements. A malformed one cancels all others of its partition. */
-  void acknowledge(SharePartitionKey key, long first, long last, List<Byte> types, String error) {
+  /**
+   * Adds a batch of acknowledgements. A malformed one cancels all others of its partition.
+   *
+   * @param untried whether its releases are for records that no handler has seen
+   */
+  void acknowledge(
+      SharePartitionKey key,
+      long first,
+      long last,
+      List<Byte> types,
+      String error,
+      boolean untried) {
     List<Acknowledgement> list = acknowledgements.computeIfAbsent(key, none -> new ArrayList<>());
     String problem =
         problemOf(list.isEmpty() ? 0 : list.get(list.size() - 1).to(), first, last, types);
@@ -110,11 +120,14 @@ final class ShareRequest {
     int start = 0;
     for (int i = 1; i <= types.size(); i++) {
       if (i == types.size() || !types.get(i).equals(types.get(start))) {
+        Acknowledgement.Type type = TYPES.get(types.get(start));
         list.add(
             new Acknowledgement(
                 first + start,
                 i == types.size() ? last + 1 : first + i,
-                TYPES.get(types.get(start)),
+                untried && type == Acknowledgement.Type.RELEASE
+                    ? Acknowledgement.Type.RETURN
+                    : type,
                 DeadLetterFormat.shorten(error)));
         start = i;
         ranges++;

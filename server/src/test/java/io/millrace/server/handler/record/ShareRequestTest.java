@@ -41,11 +41,11 @@ class ShareRequestTest {
     ShareRequest request = new ShareRequest(context, "workers", "ann", false);
     SharePartitionKey good = request.name(new Uuid(1, 1), 0);
     SharePartitionKey bad = request.name(new Uuid(1, 1), 1);
-    request.acknowledge(good, 0, 1, List.of((byte) 1, (byte) 2), "");
-    request.acknowledge(bad, 0, 2, List.of((byte) 1), "");
+    request.acknowledge(good, 0, 1, List.of((byte) 1, (byte) 2), "", false);
+    request.acknowledge(bad, 0, 2, List.of((byte) 1), "", false);
 
     request.acknowledge(
-        bad, first, last, Stream.of(types.split(" ")).map(Byte::valueOf).toList(), "");
+        bad, first, last, Stream.of(types.split(" ")).map(Byte::valueOf).toList(), "", false);
 
     ShareReply reply =
         new ShareReply(
