@@ -84,8 +84,8 @@ final class QueueReceiveCommand implements Callable<Integer> {
       names = "--prefetch",
       paramLabel = "N",
       description =
-          "Messages to fetch ahead, which other receivers cannot get. Default: up to 500 while the"
-              + " output keeps up.")
+          "Messages to fetch ahead, which other receivers cannot get; 0 for none. The default, -1,"
+              + " fetches up to 500 while the output keeps up, and gives them back when it stalls.")
   private int prefetch = QueueConfig.AUTOMATIC_PREFETCH;
 
   private final AtomicLong printed = new AtomicLong();
