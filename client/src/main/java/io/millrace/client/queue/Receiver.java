@@ -203,11 +203,10 @@ final class Receiver implements ShareSession.Listener {
     return prefetch.messages();
   }
 
-  /** Gives all spare messages back if the first of them is still waiting after a while. */
-  @SuppressWarnings("ReferenceEquality") // a message that went back can come again
+  /** Gives all spare messages back unless the present ones have all been taken after a while. */
   private void watchSpare() {
-    Delivery first = watchesSpare ? null : waiting.firstSpare();
-    if (first == null) {
+    Delivery last = watchesSpare ? null : waiting.lastSpare();
+    if (last == null) {
       return;
     }
     watchesSpare = true;
@@ -217,7 +216,7 @@ final class Receiver implements ShareSession.Listener {
           if (phase == Phase.LEAVING) {
             return;
           }
-          if (waiting.firstSpare() == first) {
+          if (waiting.contains(last)) {
             prefetch.startOver();
             waiting.removeSpare().forEach(spare -> session(spare.broker()).giveBack(spare));
             advance();

@@ -58,9 +58,14 @@ final class WaitingMessages {
     return null;
   }
 
-  /** The spare message that has waited longest, or null. */
-  synchronized @Nullable Delivery firstSpare() {
-    return deliveries.stream().filter(Delivery::isSpare).findFirst().orElse(null);
+  /** The newest spare message, or null. */
+  synchronized @Nullable Delivery lastSpare() {
+    return deliveries.reversed().stream().filter(Delivery::isSpare).findFirst().orElse(null);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a message that went back can come again
+  synchronized boolean contains(Delivery delivery) {
+    return deliveries.stream().anyMatch(one -> one == delivery);
   }
 
   synchronized List<Delivery> removeSpare() {

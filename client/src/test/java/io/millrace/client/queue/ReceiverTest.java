@@ -197,6 +197,19 @@ class ReceiverTest {
   }
 
   @Test
+  void handlerThatSlowsDownALittle_givesItsSpareMessagesBack() {
+    startSingleHandler();
+    runQuickly(30);
+    int before = handled.size();
+    work = _ -> IntStream.range(0, 10).forEach(_ -> loop.advanceMillis(5));
+
+    runningHandlers.remove().run();
+
+    assertThat(handled.size() - before).isLessThan(20);
+    assertThat(givenBack).hasSizeGreaterThan(480);
+  }
+
+  @Test
   void handlerThatStopsTheReceiver_getsNoFurtherMessage() {
     work = _ -> receiver.stop();
 
