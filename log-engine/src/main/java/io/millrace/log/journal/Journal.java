@@ -290,8 +290,8 @@ public final class Journal implements Closeable {
   }
 
   /**
-   * Whether commits should pause. Compressed ones are cheaper than emptying, so they would fill the
-   * journal, and then each small write would need a flush of its own. Never waits.
+   * Whether commits should pause. With compression, they can fill one file before the other is
+   * emptied, and then each small write needs its own flush. Never waits.
    */
   public boolean outrunsEmptying() {
     double emptied = emptiedShare;
