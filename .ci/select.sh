@@ -40,12 +40,13 @@ groups_to_leave_out() {
   local groups group paths turn
   mapfile -t groups < <(awk '/^[a-z]/ && !seen[$1]++ { print $1 }' .ci/groups)
   # Another library or tool can break any test.
-  ! changed_since "$1" pom.xml .mvn .ci/setup.d .ci/checks.d || return 0
+  ! changed_since "$1" pom.xml .mvn .ci/setup.d || return 0
   turn=$(($(git rev-list --count HEAD) % ${#groups[@]}))
   for group in "${groups[@]}"; do
     mapfile -t paths < <(
       awk -v group="$group" '$1 == group { for (i = 2; i <= NF; i++) print $i }' .ci/groups
       git -c core.quotePath=false grep --untracked -lF "@Tag(\"$group\")" -- '*IT.java' '*Test.java'
+      git grep --untracked -lwF "runs $group" -- .ci/checks.d
     )
     [ "$group" = "${groups[turn]}" ] || changed_since "$1" "${paths[@]}" || echo "$group"
   done
