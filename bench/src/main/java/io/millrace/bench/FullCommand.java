@@ -6,7 +6,9 @@ import io.millrace.bench.growth.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +54,9 @@ final class FullCommand implements Callable<Integer> {
       description = "The data of each of the three nodes.")
   double gigabytesEach = 15;
 
+  @Option(names = "--only", paramLabel = "PRODUCT", description = "Run only millrace or kafka.")
+  @Nullable Product only;
+
   @Mixin GrowthOptions options;
   @Spec CommandSpec spec;
 
@@ -63,7 +68,7 @@ final class FullCommand implements Callable<Integer> {
           "--gb and --gb-each must be at least %s, but are %s and %s"
               .formatted(MIN_GIGABYTES, gigabytes, gigabytesEach));
     }
-    List<Distribution> products = options.products();
+    List<Distribution> products = products();
     Report report = options.newReport(spec);
     if (parts.contains(Part.ONE)) {
       runOneNode(products, report);
@@ -72,6 +77,18 @@ final class FullCommand implements Callable<Integer> {
       products.forEach(product -> runThreeNodes(product, report));
     }
     return report.finish();
+  }
+
+  /** Millrace comes first. */
+  private List<Distribution> products() throws IOException {
+    List<Distribution> products = new ArrayList<>();
+    if (only != Product.KAFKA) {
+      products.add(options.millrace());
+    }
+    if (only != Product.MILLRACE) {
+      products.add(Bench.kafka(Map.of()));
+    }
+    return products;
   }
 
   private void runOneNode(List<Distribution> products, Report report) {

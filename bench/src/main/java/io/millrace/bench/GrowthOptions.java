@@ -1,29 +1,17 @@
 package io.millrace.bench;
 
-import io.millrace.bench.cluster.Distribution;
 import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.growth.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options that {@code full} and {@code soak} share. */
 final class GrowthOptions {
-  enum Product {
-    MILLRACE,
-    KAFKA
-  }
-
-  @Option(names = "--only", paramLabel = "PRODUCT", description = "Run only millrace or kafka.")
-  @Nullable Product only;
-
   @Option(
       names = "--launcher",
       paramLabel = "FILE",
@@ -39,16 +27,8 @@ final class GrowthOptions {
       description = "For the results and, while they run, the nodes' data.")
   Path out = Bench.home().resolve("bench/target");
 
-  /** Millrace comes first. */
-  List<Distribution> products() throws IOException {
-    List<Distribution> products = new ArrayList<>();
-    if (only != Product.KAFKA) {
-      products.add(new Millrace("Millrace", launcher.toAbsolutePath(), settings));
-    }
-    if (only != Product.MILLRACE) {
-      products.add(Bench.kafka(Map.of()));
-    }
-    return products;
+  Millrace millrace() {
+    return new Millrace("Millrace", launcher.toAbsolutePath(), settings);
   }
 
   /** Each run gets a new directory, because its results take long to get again. */

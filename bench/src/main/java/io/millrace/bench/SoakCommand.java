@@ -1,9 +1,11 @@
 package io.millrace.bench;
 
-import io.millrace.bench.cluster.Distribution;
+import io.millrace.bench.cluster.Millrace;
+import io.millrace.bench.growth.ForeignClient;
 import io.millrace.bench.growth.Report;
 import io.millrace.bench.growth.Soak;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -18,22 +20,22 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "soak",
     description =
-        "Runs three nodes of Millrace and of Kafka under a light, mixed load, and judges whether their counts level off.",
+        "Runs three secured nodes under a mixed load, with restarts and kills, and judges whether the counts of the node that stays up level off.",
     showDefaultValues = true,
     footer = {
       "",
-      "Counts are sums of the three nodes. Reads and CPU time are per minute.",
-      "Exits with 1 if Millrace misses a goal.",
+      "Reads and CPU time are per minute. Exits with 1 if a goal is missed.",
       "",
       "Example:",
-      "  bench/run soak --minutes 20 --retention-minutes 3 --only millrace"
+      "  source .ci/setup.d/readers.sh      # installs the clients in other languages",
+      "  bench/run soak"
     })
 final class SoakCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "The length of the run. Use at least six times the retention.")
-  int minutes = 60;
+      description = "The length of the run. Its first third must be enough to fill all buffers.")
+  int minutes = 90;
 
   @Option(
       names = "--retention-minutes",
@@ -45,39 +47,37 @@ final class SoakCommand implements Callable<Integer> {
       names = "--interval",
       paramLabel = "SECONDS",
       description = "How often counts and class histograms are taken.")
-  int intervalSeconds = 120;
+  int intervalSeconds = 60;
 
   @Mixin GrowthOptions options;
   @Spec CommandSpec spec;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     if (minutes < 1 || retentionMinutes < 1 || intervalSeconds < 1) {
       throw new ParameterException(
           spec.commandLine(),
           "--minutes, --retention-minutes and --interval must be at least 1, but are %s, %s and %s"
               .formatted(minutes, retentionMinutes, intervalSeconds));
     }
-    List<Distribution> products = options.products();
+    Millrace product = options.millrace();
     Report report = options.newReport(spec);
-    // Nothing is timed, so the products can share the machine.
-    List<Thread> runs =
-        products.stream()
-            .map(product -> new Thread(() -> run(product, report), product.name()))
-            .toList();
-    runs.forEach(Thread::start);
-    for (Thread run : runs) {
-      run.join();
-    }
-    return report.finish();
-  }
-
-  private void run(Distribution product, Report report) {
     try {
-      new Soak(product, Duration.ofMinutes(retentionMinutes), report)
+      new Soak(product, foreignClients(product, report), Duration.ofMinutes(retentionMinutes), report)
           .run(Duration.ofMinutes(minutes), Duration.ofSeconds(intervalSeconds), options.out);
     } catch (Exception | Error e) {
       report.failure(product, e);
     }
+    return report.finish();
+  }
+
+  private static List<ForeignClient> foreignClients(Millrace product, Report report) {
+    String installed = System.getenv("MILLRACE_READERS");
+    if (installed == null) {
+      report.note(
+          product, "only Java clients run. For the others, first run: source .ci/setup.d/readers.sh");
+      return List.of();
+    }
+    return ForeignClient.all(Bench.home().resolve("system-tests/readers"), Path.of(installed));
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.bench;
 
-import io.millrace.bench.GrowthOptions.Product;
 import io.millrace.bench.cluster.Kafka;
 import io.millrace.bench.report.Goals;
 import io.millrace.bench.zones.ZoneTrials;

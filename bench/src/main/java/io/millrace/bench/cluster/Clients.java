@@ -2,11 +2,11 @@ package io.millrace.bench.cluster;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,11 +34,13 @@ public final class Clients implements AutoCloseable {
   public static final long LARGE_POLL_MILLIS = 500;
 
   private final String bootstrap;
+  private final Map<String, String> login;
   private final Admin admin;
-  private final Set<String> topics = new HashSet<>();
+  private final Set<String> topics = ConcurrentHashMap.newKeySet();
 
-  Clients(String bootstrap) {
+  Clients(String bootstrap, Map<String, String> login) {
     this.bootstrap = bootstrap;
+    this.login = login;
     this.admin =
         Admin.create(
             with(
@@ -150,9 +152,11 @@ public final class Clients implements AutoCloseable {
     return IntStream.range(0, count).mapToObj(index -> new TopicPartition(topic, index)).toList();
   }
 
-  private Map<String, Object> with(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.putIfAbsent("bootstrap.servers", bootstrap);
+  /** Adds the brokers' addresses and the login, unless the settings have their own. */
+  public Map<String, Object> with(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(login);
+    all.put("bootstrap.servers", bootstrap);
+    all.putAll(settings);
     return all;
   }
 

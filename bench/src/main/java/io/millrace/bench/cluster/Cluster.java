@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The processes of a cluster on this machine. Nodes are numbered from 1. Each is a broker and a
@@ -39,7 +40,9 @@ public final class Cluster implements AutoCloseable {
   private final List<LimitedDisk> limitedDisks = new CopyOnWriteArrayList<>();
   private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
   private final Thread exitHook = new Thread(this::destroy);
-  private final Clients clients;
+
+  /** Created at the first use, because formatting can write their login. Guarded by this. */
+  private @Nullable Clients clients;
 
   /** Guarded by this, so that no node starts after Ctrl-C has ended the others. */
   private boolean isDestroyed;
@@ -62,7 +65,6 @@ public final class Cluster implements AutoCloseable {
         tlsPorts.add(Ports.next());
       }
     }
-    this.clients = new Clients(ofEachNode(this::clientAddress));
     Runtime.getRuntime().addShutdownHook(exitHook);
   }
 
@@ -120,7 +122,10 @@ public final class Cluster implements AutoCloseable {
     return address(id, clientPorts);
   }
 
-  public Clients clients() {
+  public synchronized Clients clients() {
+    if (clients == null) {
+      clients = new Clients(ofEachNode(this::clientAddress), distribution.clientSettings(directory));
+    }
     return clients;
   }
 
@@ -180,7 +185,7 @@ public final class Cluster implements AutoCloseable {
         "the nodes of " + distribution.name(),
         () -> {
           requireRunning();
-          return clients.admin().describeCluster(options).nodes().get().size() == size();
+          return clients().admin().describeCluster(options).nodes().get().size() == size();
         });
   }
 
@@ -269,8 +274,10 @@ public final class Cluster implements AutoCloseable {
 
   /** Kills the nodes and deletes their data. */
   @Override
-  public void close() {
-    clients.close();
+  public synchronized void close() {
+    if (clients != null) {
+      clients.close();
+    }
     destroy(); // first, so that a signal in the meantime still waits for the deletion
     try {
       Runtime.getRuntime().removeShutdownHook(exitHook);
@@ -312,12 +319,14 @@ public final class Cluster implements AutoCloseable {
         "controller.quorum.voters",
         ofEachNode(voter -> voter + "@" + address(voter, controllerPorts)));
     settings.setProperty("log.dirs", logDirectory(id).toString());
-    settings.setProperty("min.insync.replicas", Integer.toString(Math.min(size(), 2)));
-    // With Kafka's 5 s, a receiver would wait longer for its assignment than a run takes.
-    settings.setProperty("group.share.heartbeat.interval.ms", "500");
-    settings.setProperty("group.share.min.heartbeat.interval.ms", "500");
-    // The next run waits until deleted logs are gone, by default for a minute.
-    settings.setProperty("log.segment.delete.delay.ms", "1000");
+    if (!needs.contains(Needs.DEFAULT_SETTINGS)) {
+      settings.setProperty("min.insync.replicas", Integer.toString(Math.min(size(), 2)));
+      // With Kafka's 5 s, a receiver would wait longer for its assignment than a run takes.
+      settings.setProperty("group.share.heartbeat.interval.ms", "500");
+      settings.setProperty("group.share.min.heartbeat.interval.ms", "500");
+      // The next run waits until deleted logs are gone, by default for a minute.
+      settings.setProperty("log.segment.delete.delay.ms", "1000");
+    }
     if (needs.contains(Needs.OBJECT_STORE)) {
       settings.setProperty("remote.storage.url", objectStore().toUri().toString());
     }

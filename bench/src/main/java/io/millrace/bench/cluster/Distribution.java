@@ -23,6 +23,11 @@ public interface Distribution {
   /** Prepares the directory of a new node. */
   default void format(Path config) throws IOException, InterruptedException {}
 
+  /** What the administrator's clients need, once the nodes in a directory are formatted. */
+  default Map<String, String> clientSettings(Path directory) {
+    return Map.of();
+  }
+
   /** The process that becomes the node. */
   ProcessBuilder command(Path config);
 }

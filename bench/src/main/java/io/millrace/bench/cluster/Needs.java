@@ -14,5 +14,8 @@ public enum Needs {
   MANY_PROCESSORS,
 
   /** A directory for tiered storage. Kafka ignores the setting. */
-  OBJECT_STORE
+  OBJECT_STORE,
+
+  /** None of the settings that make other benchmarks shorter. */
+  DEFAULT_SETTINGS
 }

@@ -18,7 +18,10 @@ final class ChurnLoad implements Load {
   private final List<NumberedTopic> unchecked = new ArrayList<>();
   private int round;
 
-  /** Groups also commit an offset of the lasting topic, so that they outlive their own topics. */
+  /**
+   * Groups also commit an offset of the lasting topic, so that they outlive their own topics. That
+   * topic must stay empty, or the cluster would warn that they are behind.
+   */
   ChurnLoad(NumberedTopic lasting) {
     this.lasting = lasting;
   }

@@ -20,7 +20,6 @@ record Counted(Distribution product, Map<String, String> defaults, String jvmOpt
   @Override
   public Map<String, String> settings(int nodes) {
     Map<String, String> settings = new HashMap<>(defaults);
-    settings.put("http.listener", "off");
     settings.putAll(product.settings(nodes));
     return settings;
   }
@@ -33,6 +32,11 @@ record Counted(Distribution product, Map<String, String> defaults, String jvmOpt
   @Override
   public void format(Path config) throws IOException, InterruptedException {
     product.format(config);
+  }
+
+  @Override
+  public Map<String, String> clientSettings(Path directory) {
+    return product.clientSettings(directory);
   }
 
   @Override

@@ -22,6 +22,11 @@ record NumberedTopic(Clients clients, Map<String, String> connection, String nam
   private static final int PARTITIONS = 3;
   private static final int VALUE_BYTES = 1000;
 
+  /** Another topic, with the same clients. */
+  NumberedTopic named(String other) {
+    return new NumberedTopic(clients, connection, other);
+  }
+
   NumberedTopic create(Map<String, String> configs) throws Exception {
     clients.createOnce(name, PARTITIONS, 3, configs);
     return this;

@@ -69,9 +69,13 @@ final class PacedLoad implements AutoCloseable {
     }
   }
 
+  void stopWriting() {
+    stop.countDown();
+  }
+
   /** Ends the writes, and reports whether every acknowledged record was read. */
   void finish(Report report) throws InterruptedException, ExecutionException {
-    stop.countDown();
+    stopWriting();
     Receipts all = task.get();
     report.goal(
         product,

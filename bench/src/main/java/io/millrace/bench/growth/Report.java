@@ -2,7 +2,7 @@ package io.millrace.bench.growth;
 
 import io.millrace.bench.cluster.Cluster;
 import io.millrace.bench.cluster.Distribution;
-import io.millrace.bench.cluster.Millrace;
+import io.millrace.bench.cluster.Kafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +28,10 @@ public final class Report {
     System.out.println(header());
   }
 
+  Path file(String name) {
+    return directory.resolve(name);
+  }
+
   /** A place for a file about a node. */
   Path file(Cluster cluster, int node, String name) {
     return directory.resolve(
@@ -39,9 +43,13 @@ public final class Report {
   /** A start overwrites the log of a node, and the end of a cluster deletes all logs. */
   void keepLogs(Cluster cluster, String stage) throws IOException {
     for (int node = 1; node <= cluster.size(); node++) {
-      if (Files.exists(cluster.log(node))) {
-        Files.copy(cluster.log(node), file(cluster, node, stage + ".log"));
-      }
+      keepLog(cluster, node, stage);
+    }
+  }
+
+  void keepLog(Cluster cluster, int node, String stage) throws IOException {
+    if (Files.exists(cluster.log(node))) {
+      Files.copy(cluster.log(node), file(cluster, node, stage + ".log"));
     }
   }
 
@@ -55,7 +63,7 @@ public final class Report {
 
   /** Kafka is judged for comparison only, so its misses do not fail the run. */
   public synchronized void goal(Distribution product, boolean isMet, String finding) {
-    hasFailed |= !isMet && product instanceof Millrace;
+    hasFailed |= !isMet && !(product instanceof Kafka);
     note(product, (isMet ? "met: " : "MISSED: ") + finding);
   }
 

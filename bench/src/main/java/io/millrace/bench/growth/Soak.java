@@ -1,9 +1,9 @@
 package io.millrace.bench.growth;
 
 import io.millrace.bench.cluster.Cluster;
-import io.millrace.bench.cluster.Distribution;
 import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.cluster.Needs;
+import io.millrace.bench.cluster.Secured;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,11 +19,20 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Runs three nodes under a light load that uses many features, and judges whether counts level off.
+ * Runs three secured nodes under a light load that uses many features, while nodes are restarted
+ * and killed, and judges whether counts level off.
  */
-public record Soak(Distribution product, Duration retention, Report report) {
+public record Soak(
+    Millrace product, List<ForeignClient> foreignClients, Duration retention, Report report) {
+  /** A restart would hide a leak, so this node stays up while it is counted. */
+  private static final int WATCHED = 1;
+
+  private static final List<Integer> OTHERS = List.of(2, 3);
+  private static final List<Integer> ALL = List.of(1, 2, 3);
+  private static final Duration TIME_BETWEEN_FAULTS = Duration.ofMinutes(4);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(10);
+  private static final Duration METADATA_PAUSE = Duration.ofMillis(100);
 
   /**
    * The optimizing compiler would take more CPU time than the load, and hide a rise of that time.
@@ -31,52 +40,47 @@ public record Soak(Distribution product, Duration retention, Report report) {
   private static final String JVM_OPTIONS = "-XX:TieredStopAtLevel=1";
 
   public void run(Duration length, Duration interval, Path scratch) throws Exception {
-    Set<Needs> needs = Set.of(Needs.TLS_LISTENER, Needs.OBJECT_STORE);
+    var nodes = new Counted(new Secured(product), settings(), JVM_OPTIONS);
+    Set<Needs> needs = Set.of(Needs.DEFAULT_SETTINGS, Needs.OBJECT_STORE);
     List<PacedLoad> loads = new ArrayList<>();
-    try (var cluster =
-        new Cluster(new Counted(product, settings(), JVM_OPTIONS), 3, scratch, needs)) {
+    try (var cluster = new Cluster(nodes, ALL.size(), scratch, needs)) {
       try {
         cluster.format();
         cluster.start();
         startLoads(cluster, loads);
-        judge(watch(cluster, length, interval));
-        if (canTier()) {
+        try (var restarts = new Restarts(cluster, report)) {
+          judge(watch(cluster, restarts, length, interval));
+          restarts.kill(WATCHED);
+          restarts.roll(ALL);
           judgeUploads(cluster);
+          restarts.judgeHealth();
         }
+        loads.forEach(PacedLoad::stopWriting);
         for (PacedLoad load : loads) {
           load.finish(report);
         }
       } finally {
         loads.forEach(PacedLoad::close);
-        report.keepLogs(cluster, "soak");
+        report.keepLogs(cluster, "until-end");
       }
     }
   }
 
-  /** Kafka comes without a plugin for an object store. */
-  private boolean canTier() {
-    return product instanceof Millrace;
-  }
-
-  /** Lets everything expire within minutes. Each product ignores the keys of the other. */
+  /** The defaults, except that everything expires within minutes instead of days. */
   private Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
     Stream.of("log.retention.ms", "producer.id.expiration.ms", "transactional.id.expiration.ms")
         .forEach(key -> settings.put(key, partOfRetention(1)));
     settings.put("offsets.retention.minutes", Long.toString(retention.toMinutes()));
     Stream.of(
+            "delete.topic.grace.ms",
             "log.roll.ms",
             "log.cleaner.delete.retention.ms",
             "log.retention.check.interval.ms",
             "offsets.retention.check.interval.ms",
-            "producer.id.expiration.check.interval.ms",
-            "transaction.remove.expired.transaction.cleanup.interval.ms")
+            "producer.id.expiration.check.interval.ms")
         .forEach(key -> settings.put(key, partOfRetention(7)));
-    Stream.of("offsets.topic", "transaction.state.log", "share.coordinator.state.topic")
-        .forEach(topic -> settings.put(topic + ".num.partitions", "3"));
     settings.put("offsets.retention.keep.unread", "false"); // or they stay until memory is short
-    settings.put("auto.create.topics.enable", "false");
-    settings.put("group.initial.rebalance.delay.ms", "0");
     // This load would take most of an hour to fill the default cache.
     settings.put("remote.storage.cache.bytes", Integer.toString(8 << 20));
     return settings;
@@ -87,69 +91,72 @@ public record Soak(Distribution product, Duration retention, Report report) {
   }
 
   private void startLoads(Cluster cluster, List<PacedLoad> loads) throws Exception {
-    var events = topic(cluster, "events").create(Map.of());
+    var login = Application.register(cluster.clients().admin(), Secured.authority(cluster));
+    var idle = new NumberedTopic(cluster.clients(), login.settings(), "idle").create(Map.of());
+    var events = idle.named("events").create(Map.of());
     var history =
-        topic(cluster, "history")
-            .create(
-                canTier()
-                    ? Map.of("remote.storage.enable", "true", "local.retention.ms", "1000")
-                    : Map.of());
-    var latest = topic(cluster, "latest").create(Map.of("cleanup.policy", "compact"));
-    var payments = topic(cluster, "payments").create(Map.of());
-    var jobs = topic(cluster, "jobs").create(Map.of());
+        idle.named("history")
+            .create(Map.of("remote.storage.enable", "true", "local.retention.ms", "1000"));
+    var latest = idle.named("latest").create(Map.of("cleanup.policy", "compact"));
+    var payments = idle.named("payments").create(Map.of());
+    var jobs = idle.named("jobs").create(Map.of());
+    var own = idle.named("millrace-client").create(Map.of());
     // Late enough to read from the object store, and well before the records expire.
     Duration late = retention.dividedBy(3);
     loads.add(new PacedLoad(product, "retention", new PlainLoad(events), PAUSE, late));
-    loads.add(
-        new PacedLoad(
-            product, canTier() ? "tiering" : "no tiering", new PlainLoad(history), PAUSE, late));
+    loads.add(new PacedLoad(product, "tiering", new PlainLoad(history), PAUSE, late));
     loads.add(new PacedLoad(product, "compaction", new CompactedLoad(latest), PAUSE, late));
     loads.add(new PacedLoad(product, "transactions", new TransactionLoad(payments), PAUSE, late));
-    loads.add(new PacedLoad(product, "queue", new QueueLoad(jobs), PAUSE, Duration.ZERO));
-    loads.add(
-        new PacedLoad(product, "new topics", new ChurnLoad(events), CHURN_PAUSE, Duration.ZERO));
+    loads.add(checkedAtOnce("queue", new QueueLoad(jobs), PAUSE));
+    loads.add(checkedAtOnce("new topics", new ChurnLoad(idle), CHURN_PAUSE));
+    loads.add(checkedAtOnce("metadata", new MetadataLoad(idle), METADATA_PAUSE));
+    loads.add(checkedAtOnce(own.name(), new OwnClientLoad(own), PAUSE));
+    for (ForeignClient client : foreignClients) {
+      var topic = idle.named(client.name()).create(Map.of());
+      var load = new ForeignLoad(client, topic, login, report.file(client.name() + ".log"));
+      loads.add(checkedAtOnce(client.name(), load, PAUSE));
+    }
   }
 
-  private static NumberedTopic topic(Cluster cluster, String name) {
-    return new NumberedTopic(cluster.clients(), cluster.tlsClientSettings(), name);
+  private PacedLoad checkedAtOnce(String name, Load load, Duration pause) {
+    return new PacedLoad(product, name, load, pause, Duration.ZERO);
   }
 
-  private List<Sample> watch(Cluster cluster, Duration length, Duration interval)
-      throws IOException, InterruptedException {
+  private List<Sample> watch(Cluster cluster, Restarts restarts, Duration length, Duration interval)
+      throws Exception {
     List<Sample> samples = new ArrayList<>();
     long began = System.nanoTime();
     long previousNanos = began;
     Sample previous = sample(cluster, Duration.ZERO);
+    int faults = 0;
     for (Duration due = interval; due.compareTo(length) <= 0; due = due.plus(interval)) {
       TimeUnit.NANOSECONDS.sleep(began + due.toNanos() - System.nanoTime());
       long now = System.nanoTime();
-      try {
-        Sample totals = sample(cluster, due);
-        Sample rates = totals.withRatesSince(previous, Duration.ofNanos(now - previousNanos));
-        report.counts(product, "3 nodes, " + due.toSeconds() + " s", rates);
-        samples.add(rates);
-        previous = totals;
-        previousNanos = now;
-      } catch (IOException e) {
-        cluster.requireRunning();
-        report.note(product, "no counts after " + due.toSeconds() + " s: " + e);
+      Sample totals = sample(cluster, due);
+      Sample rates = totals.withRatesSince(previous, Duration.ofNanos(now - previousNanos));
+      report.counts(product, "node %d, %d s".formatted(WATCHED, due.toSeconds()), rates);
+      samples.add(rates);
+      previous = totals;
+      previousNanos = now;
+      if (due.compareTo(TIME_BETWEEN_FAULTS.multipliedBy(faults)) > 0) {
+        disturb(restarts, faults++);
       }
     }
     return samples;
   }
 
-  /** Sums, because leaders and coordinators can move between the nodes. */
-  private Sample sample(Cluster cluster, Duration time) throws IOException, InterruptedException {
-    Sample sum = Sample.ofFiles(cluster.objectStore());
-    for (int node = 1; node <= cluster.size(); node++) {
-      sum =
-          sum.plus(
-              Sample.take(
-                  cluster,
-                  node,
-                  report.file(cluster, node, "%05d.histogram".formatted(time.toSeconds()))));
+  /** Kills each of the other nodes twice, then restarts both cleanly, and so on. */
+  private static void disturb(Restarts restarts, int turn) throws Exception {
+    if (turn % 5 == 4) {
+      restarts.roll(OTHERS);
+    } else {
+      restarts.kill(OTHERS.get(turn % OTHERS.size()));
     }
-    return sum;
+  }
+
+  private Sample sample(Cluster cluster, Duration time) throws IOException, InterruptedException {
+    Path histogram = report.file(cluster, WATCHED, "%05d.histogram".formatted(time.toSeconds()));
+    return Sample.take(cluster, WATCHED, histogram).plus(Sample.ofFiles(cluster.objectStore()));
   }
 
   private void judge(List<Sample> samples) {

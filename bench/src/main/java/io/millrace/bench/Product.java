@@ -1,0 +1,7 @@
+package io.millrace.bench;
+
+/** The values of the option {@code --only}. */
+enum Product {
+  MILLRACE,
+  KAFKA
+}
