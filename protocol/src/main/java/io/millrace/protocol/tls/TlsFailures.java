@@ -1,8 +1,10 @@
 package io.millrace.protocol.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Explains why TLS failed. Pure. */
 public final class TlsFailures {
   private static final int MAX_LENGTH = 500;
+  private static final Pattern EARLY_ALERT = Pattern.compile("plaintext alert .* Alert: (.+)");
 
   private TlsFailures() {}
 
@@ -21,9 +24,6 @@ public final class TlsFailures {
     if (find(failure, NotSslRecordException.class) != null
         || find(failure, CertificateException.class) != null) {
       return true;
-    }
-    if (isAbort(failure)) {
-      return false;
     }
     // In TLS 1.3, a client learns only after its handshake that its certificate was refused.
     return mentions(failure, "certificate|unknown_ca|handshake_failure|protocol|cipher");
@@ -37,8 +37,9 @@ public final class TlsFailures {
     if (find(failure, NotSslRecordException.class) != null) {
       return "the peer does not use TLS"; // the exception may quote its bytes, such as a password
     }
-    if (isAbort(failure)) {
-      return "the peer gave up during the handshake";
+    String alert = earlyAlert(failure);
+    if (alert != null) {
+      return "the peer gave up during the handshake, with the alert " + alert;
     }
     Throwable cause = find(failure, CertificateException.class);
     if (cause == null
@@ -76,9 +77,14 @@ public final class TlsFailures {
             + TlsKeys.KEYSTORE;
   }
 
-  /** The JDK cannot read the two bytes of an alert that a peer sends before it has the keys. */
-  private static boolean isAbort(Throwable failure) {
-    return mentions(failure, Pattern.quote("AEAD cipher fragment (2)"));
+  /**
+   * The name of an alert that the peer has sent before it had the keys, such as {@code unknown_ca}.
+   * The JDK reports it as an "Unexpected exception", and names it only in the cause.
+   */
+  private static @Nullable String earlyAlert(Throwable failure) {
+    Throwable cause = find(failure, GeneralSecurityException.class);
+    Matcher alert = EARLY_ALERT.matcher(cause == null ? "" : String.valueOf(cause.getMessage()));
+    return alert.find() ? alert.group(1) : null;
   }
 
   /** Neither the JDK nor BoringSSL has exception types for TLS alerts. */
