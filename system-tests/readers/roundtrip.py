@@ -6,7 +6,6 @@ import ssl
 import sys
 import threading
 import traceback
-from functools import partial
 
 CLIENT, BOOTSTRAP, TOPIC = sys.argv[1:4]
 CA, USER, PASSWORD = (os.environ[name] for name in ("ROUNDTRIP_CA", "ROUNDTRIP_USER", "ROUNDTRIP_PASSWORD"))
@@ -24,8 +23,11 @@ def report(event, number):
     os.write(1, event + b" " + number + b"\n")
 
 
-def acknowledge(number, _answer):
-    report(b"acknowledged", number)
+def answered(number, error):
+    if error:
+        print(number, error, file=sys.stderr)
+    else:
+        report(b"acknowledged", number)
 
 
 def in_background(read):
@@ -63,7 +65,7 @@ def librdkafka():
             else:
                 report(b"read", record.value())
 
-    producer = Producer({**login, "on_delivery": lambda error, record: error or acknowledge(record.value(), record)})
+    producer = Producer({**login, "on_delivery": lambda error, record: answered(record.value(), error)})
     in_background(read)
     for line in sys.stdin.buffer:
         producer.produce(TOPIC, line.strip())
@@ -78,8 +80,10 @@ def kafka_python():
 
     in_background(read)
     producer = KafkaProducer(acks="all", retries=100, **LOGIN)
-    for line in sys.stdin.buffer:
-        producer.send(TOPIC, line.strip()).add_callback(partial(acknowledge, line.strip()))
+    for number in map(bytes.strip, sys.stdin.buffer):
+        answer = producer.send(TOPIC, number)
+        answer.add_callback(lambda _, number=number: answered(number, None))
+        answer.add_errback(answered, number)
 
 
 async def aiokafka():
@@ -94,7 +98,7 @@ async def aiokafka():
     async with AIOKafkaProducer(enable_idempotence=True, **LOGIN) as producer:
         while number := (await asyncio.to_thread(sys.stdin.buffer.readline)).strip():
             answer = await producer.send(TOPIC, number)
-            answer.add_done_callback(lambda done, number=number: done.exception() or acknowledge(number, done))
+            answer.add_done_callback(lambda done, number=number: answered(number, done.exception()))
 
 
 {"librdkafka": librdkafka, "kafka-python": kafka_python, "aiokafka": lambda: asyncio.run(aiokafka())}[CLIENT]()

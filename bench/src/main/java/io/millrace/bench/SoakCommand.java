@@ -60,10 +60,11 @@ final class SoakCommand implements Callable<Integer> {
           "--minutes, --retention-minutes and --interval must be at least 1, but are %s, %s and %s"
               .formatted(minutes, retentionMinutes, intervalSeconds));
     }
+    List<ForeignClient> clients = foreignClients();
     Millrace product = options.millrace();
     Report report = options.newReport(spec);
     try {
-      new Soak(product, foreignClients(product, report), Duration.ofMinutes(retentionMinutes), report)
+      new Soak(product, clients, Duration.ofMinutes(retentionMinutes), report)
           .run(Duration.ofMinutes(minutes), Duration.ofSeconds(intervalSeconds), options.out);
     } catch (Exception | Error e) {
       report.failure(product, e);
@@ -71,12 +72,12 @@ final class SoakCommand implements Callable<Integer> {
     return report.finish();
   }
 
-  private static List<ForeignClient> foreignClients(Millrace product, Report report) {
+  private List<ForeignClient> foreignClients() {
     String installed = System.getenv("MILLRACE_READERS");
     if (installed == null) {
-      report.note(
-          product, "only Java clients run. For the others, first run: source .ci/setup.d/readers.sh");
-      return List.of();
+      throw new ParameterException(
+          spec.commandLine(),
+          "The clients in other languages are not installed. First run: source .ci/setup.d/readers.sh");
     }
     return ForeignClient.all(Bench.home().resolve("system-tests/readers"), Path.of(installed));
   }

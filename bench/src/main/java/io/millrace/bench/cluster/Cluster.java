@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements AutoCloseable {
   private static final int SHOWN_LOG_LINES = 15;
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(15);
 
   private final Distribution distribution;
   private final Path directory;
@@ -124,7 +125,8 @@ public final class Cluster implements AutoCloseable {
 
   public synchronized Clients clients() {
     if (clients == null) {
-      clients = new Clients(ofEachNode(this::clientAddress), distribution.clientSettings(directory));
+      clients =
+          new Clients(ofEachNode(this::clientAddress), distribution.clientSettings(directory));
     }
     return clients;
   }
@@ -209,7 +211,9 @@ public final class Cluster implements AutoCloseable {
   /** Sends SIGTERM, and waits for the end. */
   public void stop(int id) throws InterruptedException {
     process(id).destroy();
-    process(id).waitFor();
+    if (!process(id).waitFor(STOP_LIMIT)) {
+      throw new IllegalStateException("node %d does not stop.\n%s".formatted(id, endsOfLogs()));
+    }
   }
 
   /** Sends SIGKILL, and waits for the end. */

@@ -56,6 +56,11 @@ record Application(Path authority, String password) {
   /** For the program of a {@link ForeignClient}. */
   Map<String, String> environment() {
     return Map.of(
-        "ROUNDTRIP_CA", authority.toString(), "ROUNDTRIP_USER", USER, "ROUNDTRIP_PASSWORD", password);
+        "ROUNDTRIP_CA",
+        authority.toString(),
+        "ROUNDTRIP_USER",
+        USER,
+        "ROUNDTRIP_PASSWORD",
+        password);
   }
 }

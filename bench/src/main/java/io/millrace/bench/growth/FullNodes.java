@@ -54,7 +54,8 @@ public final class FullNodes implements AutoCloseable {
       throws IOException {
     this.product = product;
     this.report = report;
-    this.cluster = new Cluster(new Counted(product, Map.of("http.listener", "off"), ""), nodes, scratch);
+    this.cluster =
+        new Cluster(new Counted(product, Map.of("http.listener", "off"), ""), nodes, scratch);
   }
 
   /** Starts the nodes, fills them, and compares their heaps with those at a tenth of the size. */

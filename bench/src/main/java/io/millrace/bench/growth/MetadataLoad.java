@@ -36,7 +36,8 @@ final class MetadataLoad implements Load {
   public void write(Receipts receipts) throws Exception {
     for (int number : receipts.issue(CHANGES)) {
       var change =
-          new AlterConfigOp(new ConfigEntry(KEY, Integer.toString(number)), AlterConfigOp.OpType.SET);
+          new AlterConfigOp(
+              new ConfigEntry(KEY, Integer.toString(number)), AlterConfigOp.OpType.SET);
       admin.incrementalAlterConfigs(Map.of(changed, List.of(change))).all().get();
       receipts.acknowledge(number);
     }
@@ -54,7 +55,8 @@ final class MetadataLoad implements Load {
 
   @Override
   public void check(Receipts receipts) throws Exception {
-    var config = Objects.requireNonNull(admin.describeConfigs(List.of(changed)).all().get().get(changed));
+    var config =
+        Objects.requireNonNull(admin.describeConfigs(List.of(changed)).all().get().get(changed));
     for (int latest = Integer.parseInt(config.get(KEY).value()); settled <= latest; settled++) {
       receipts.settle(settled);
     }

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Writes records with Millrace's client, and reads them in a group, which must get each once. */
+/**
+ * Writes records with Millrace's client, and reads them in a group, which must get each at least
+ * once.
+ */
 final class OwnClientLoad implements Load {
   private final String topic;
   private final Producer<String, String> producer;
@@ -43,7 +46,7 @@ final class OwnClientLoad implements Load {
   @Override
   public void check(Receipts receipts) {
     for (var record : consumer.poll(Duration.ofSeconds(1))) {
-      receipts.read(Integer.parseInt(Objects.requireNonNull(record.value())));
+      receipts.settle(Integer.parseInt(Objects.requireNonNull(record.value())));
     }
   }
 

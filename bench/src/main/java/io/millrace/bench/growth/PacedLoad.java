@@ -2,10 +2,12 @@ package io.millrace.bench.growth;
 
 import io.millrace.bench.cluster.Distribution;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Runs a load on its own thread. The load pauses after each step, so on a busy machine it slows
@@ -13,13 +15,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class PacedLoad implements AutoCloseable {
   private static final Duration LAST_CHECK_LIMIT = Duration.ofMinutes(2);
+  private static final Duration END_LIMIT = Duration.ofMinutes(15);
+
+  /** Longer than the clients' timeouts, after which they try again. */
+  private static final Duration MAX_STALL = Duration.ofMinutes(3);
 
   /** A few timeouts are normal on a busy machine, but a load that mostly fails proves nothing. */
   private static final double MAX_FAILED_SHARE = 0.05;
 
   private final Distribution product;
   private final String name;
-  private final Receipts receipts = new Receipts();
+  private final Receipts receipts = new Receipts(InstantSource.system());
   private final CountDownLatch stop = new CountDownLatch(1);
   private final FutureTask<Receipts> task;
   private int steps;
@@ -46,6 +52,7 @@ final class PacedLoad implements AutoCloseable {
           checked = System.nanoTime();
         }
       }
+      receipts.endStall();
       // The last markers and deliveries may still be on their way.
       long deadline = System.nanoTime() + LAST_CHECK_LIMIT.toNanos();
       while (!task.isCancelled()
@@ -76,15 +83,29 @@ final class PacedLoad implements AutoCloseable {
   /** Ends the writes, and reports whether every acknowledged record was read. */
   void finish(Report report) throws InterruptedException, ExecutionException {
     stopWriting();
-    Receipts all = task.get();
+    Receipts all;
+    try {
+      all = task.get(END_LIMIT.toMinutes(), TimeUnit.MINUTES);
+    } catch (TimeoutException e) {
+      report.goal(product, false, name + ": the load hangs");
+      return;
+    }
     report.goal(
         product,
         all.acknowledged() > 0
             && all.missing() == 0
             && all.surplus() == 0
+            && all.longestStall().compareTo(MAX_STALL) <= 0
             && failures <= steps * MAX_FAILED_SHARE,
-        "%s: %d records acknowledged, %d lost, %d read twice or after an abort; %d of %d steps failed"
-            .formatted(name, all.acknowledged(), all.missing(), all.surplus(), failures, steps));
+        "%s: %d records acknowledged, %d lost, %d read twice or after an abort; %d of %d steps failed; longest stall %d s"
+            .formatted(
+                name,
+                all.acknowledged(),
+                all.missing(),
+                all.surplus(),
+                failures,
+                steps,
+                all.longestStall().toSeconds()));
   }
 
   @Override

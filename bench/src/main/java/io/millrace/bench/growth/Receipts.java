@@ -1,5 +1,8 @@
 package io.millrace.bench.growth;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -10,8 +13,16 @@ final class Receipts {
   private final BitSet aborted = new BitSet();
   private final BitSet read = new BitSet();
   private final BitSet lost = new BitSet();
+  private final InstantSource clock;
+  private Instant lastProgress;
+  private Duration longestStall = Duration.ZERO;
   private int next;
   private int repeated;
+
+  Receipts(InstantSource clock) {
+    this.clock = clock;
+    this.lastProgress = clock.instant();
+  }
 
   /** The numbers of new records. Until they get an outcome, they may or may not be read. */
   List<Integer> issue(int count) {
@@ -21,6 +32,20 @@ final class Receipts {
 
   void acknowledge(int number) {
     acknowledged.set(number);
+    endStall();
+  }
+
+  /** Call it when the writes end, so that a producer that has hung until then is noticed. */
+  void endStall() {
+    Instant now = clock.instant();
+    Duration stall = Duration.between(lastProgress, now);
+    longestStall = stall.compareTo(longestStall) > 0 ? stall : longestStall;
+    lastProgress = now;
+  }
+
+  /** The longest time without an acknowledgement. */
+  Duration longestStall() {
+    return longestStall;
   }
 
   void abort(int number) {

@@ -50,6 +50,10 @@ final class Restarts implements AutoCloseable {
       throw new IllegalStateException(
           "the cluster has not recovered after node %d came back: %s".formatted(node, findings()));
     }
+    if (health.status() != HealthReport.Status.HEALTHY) {
+      report.note(
+          cluster.distribution(), "after node %d came back: %s".formatted(node, findings()));
+    }
   }
 
   /** Warnings count too, but they have a few minutes to end by themselves. */
@@ -73,6 +77,9 @@ final class Restarts implements AutoCloseable {
           });
       return true;
     } catch (IllegalStateException tooLate) {
+      if (tooLate.getCause() != null) {
+        report.note(cluster.distribution(), "a health check has failed: " + tooLate.getCause());
+      }
       return false;
     }
   }

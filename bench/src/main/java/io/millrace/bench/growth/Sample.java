@@ -13,10 +13,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The counts of one node at one time, or their sums for several nodes. */
+/** The counts of one node at one time. */
 record Sample(Map<Count, Double> counts) {
-  static final Sample NONE = new Sample(Map.of());
-
   /** Also saves the node's class histogram. */
   static Sample take(Cluster cluster, int node, Path histogram)
       throws IOException, InterruptedException {

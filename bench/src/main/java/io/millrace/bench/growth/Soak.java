@@ -50,6 +50,7 @@ public record Soak(
         startLoads(cluster, loads);
         try (var restarts = new Restarts(cluster, report)) {
           judge(watch(cluster, restarts, length, interval));
+          restarts.judgeHealth(); // before a restart can clear what the watched node has found
           restarts.kill(WATCHED);
           restarts.roll(ALL);
           judgeUploads(cluster);
@@ -130,7 +131,11 @@ public record Soak(
     Sample previous = sample(cluster, Duration.ZERO);
     int faults = 0;
     for (Duration due = interval; due.compareTo(length) <= 0; due = due.plus(interval)) {
-      TimeUnit.NANOSECONDS.sleep(began + due.toNanos() - System.nanoTime());
+      long early = began + due.toNanos() - System.nanoTime();
+      if (early < 0) {
+        continue; // a recovery has taken longer, and a rate needs a whole interval
+      }
+      TimeUnit.NANOSECONDS.sleep(early);
       long now = System.nanoTime();
       Sample totals = sample(cluster, due);
       Sample rates = totals.withRatesSince(previous, Duration.ofNanos(now - previousNanos));

@@ -2,11 +2,26 @@ package io.millrace.bench.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReceiptsTest {
-  private final Receipts receipts = new Receipts();
+  private Instant now = Instant.EPOCH;
+  private final Receipts receipts = new Receipts(() -> now);
+
+  @Test
+  void producerThatHangsUntilTheEnd_hasTheLongestStall() {
+    now = now.plusSeconds(2);
+    receipts.acknowledge(0);
+    now = now.plusSeconds(1);
+    receipts.acknowledge(1);
+    assertThat(receipts.longestStall()).hasSeconds(2);
+
+    now = now.plusSeconds(600);
+    receipts.endStall();
+    assertThat(receipts.longestStall()).hasSeconds(600);
+  }
 
   @Test
   void onlyAcknowledgedRecords_canBeMissing() {
