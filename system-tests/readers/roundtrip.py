@@ -1,6 +1,7 @@
 """Writes numbers to a topic and reads them in a group, with a Python client. README.md describes the input and the output."""
 
 import asyncio
+import logging
 import os
 import ssl
 import sys
@@ -78,6 +79,13 @@ def kafka_python():
         for record in KafkaConsumer(TOPIC, group_id=TOPIC, auto_offset_reset="earliest", **LOGIN):
             report(b"read", record.value)
 
+    # If a broker is killed between the connect and the TLS handshake, release 2.0 repeats one exception forever.
+    def end_at_exception(entry):
+        if entry.exc_info:
+            traceback.print_exception(*entry.exc_info)
+            os._exit(1)
+
+    logging.getLogger("kafka.producer.sender").addFilter(end_at_exception)
     in_background(read)
     producer = KafkaProducer(acks="all", retries=100, **LOGIN)
     for number in map(bytes.strip, sys.stdin.buffer):
