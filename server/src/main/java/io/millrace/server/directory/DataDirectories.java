@@ -225,11 +225,10 @@ public final class DataDirectories {
     return empty.isEmpty() ? "" : " empty=" + empty;
   }
 
-  private static String explain(IOException e) {
-    if (e instanceof AccessDeniedException) {
-      return "permission denied for user "
-          + System.getProperty("user.name")
-          + "; grant it write permission, or use another log.dirs";
+  static String explain(IOException e) {
+    if (e instanceof AccessDeniedException denied) {
+      return "permission denied for user %s on %s; let that user read and write the directory and all its files"
+          .formatted(System.getProperty("user.name"), denied.getFile());
     }
     if (e instanceof FileAlreadyExistsException taken) {
       Path file = Path.of(String.valueOf(taken.getFile()));
