@@ -3,7 +3,8 @@ package io.millrace.bench.growth;
 /** What is counted on a node, and by how much the count may rise while it is still called level. */
 enum Count {
   HEAP("live heap MB", 0.02, 2),
-  DIRECT("direct MB", 0.05, 4),
+  /** Netty's pool takes and frees chunks of 4 MiB, so the noise must allow for one. */
+  DIRECT("direct MB", 0.05, 5),
   OPEN_FILES("open files", 0.05, 10),
   THREADS("threads", 0.02, 6),
   FILES("files", 0.05, 20),
