@@ -11,7 +11,6 @@ import io.millrace.tools.cli.NoEffect;
 import io.millrace.tools.environment.EnvironmentConfig;
 import io.millrace.tools.logging.LogSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
@@ -102,7 +101,8 @@ final class NodeStartCommand implements Callable<Integer> {
               + config.command("stop"));
     }
     config.environment().ifPresent(environment -> environment.warnings().forEach(this::tell));
-    String news = newData(node);
+    boolean isDefault = config.file() == null && !config.overrides().containsKey("log.dirs");
+    String news = NewNodeNotice.of(node.storage().metadataDir(), config.file(), isDefault);
     if (daemon) {
       // The log is written there. In the foreground, the node checks them itself: this class must
       // not create a logger before the log is configured.
@@ -166,39 +166,6 @@ final class NodeStartCommand implements Callable<Integer> {
     if (news != null) {
       console.err().println(news);
     }
-  }
-
-  /**
-   * What to tell the user of a new node, who may expect the data of a node or of the quickstart
-   * that is somewhere else; null if the node has data.
-   */
-  private @Nullable String newData(NodeConfig node) {
-    Path fresh = node.storage().metadataDir();
-    if (Files.exists(fresh)) {
-      return null;
-    }
-    boolean isDefault = config.file() == null && !config.overrides().containsKey("log.dirs");
-    String elsewhere = "";
-    if (isDefault && Files.isDirectory(QuickstartCommand.DATA)) {
-      elsewhere =
-          " The topics of 'millrace quickstart' are in "
-              + QuickstartCommand.DATA.toAbsolutePath()
-              + "; run 'millrace quickstart' again to use them.";
-    }
-    Path file = config.file();
-    Path home = file == null ? null : file.toAbsolutePath().getParent();
-    if (home != null && fresh.startsWith(home)) {
-      Path here = Path.of("").toAbsolutePath().resolve(home.relativize(fresh));
-      if (Files.exists(here)) {
-        elsewhere =
-            " "
-                + here
-                + " has data too, but relative directories are relative to "
-                + file
-                + "; use an absolute path in log.dirs if you want those.";
-      }
-    }
-    return "This node is new and empty. Its data is in " + fresh + "." + elsewhere;
   }
 
   /** The arguments of the background process. */
