@@ -12,7 +12,7 @@ class NewNodeNoticeTest {
   @TempDir Path directory;
 
   @Test
-  void aNodeIsNewUntilItsDirectoryHasMoreThanANewFileSystem() throws IOException {
+  void node_isNewUntilItsDirectoryHasData() throws IOException {
     Path data = directory.resolve("data");
     String notice = "This node is new and empty. Its data is in " + data + ".";
     assertThat(NewNodeNotice.of(data, null, false)).isEqualTo(notice);
