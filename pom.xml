@@ -4,7 +4,7 @@
 
   <groupId>io.millrace</groupId>
   <artifactId>millrace</artifactId>
-  <version>2.0.0-SNAPSHOT</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
   <description>A distributed message log that speaks the Kafka protocol and coordinates itself.</description>

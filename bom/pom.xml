@@ -4,7 +4,7 @@
   <!-- No parent, so that importing this leaves the versions of Netty and other libraries alone. -->
   <groupId>io.millrace</groupId>
   <artifactId>millrace-bom</artifactId>
-  <version>2.0.0-SNAPSHOT</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Millrace :: BOM</name>
   <description>The versions of the libraries of Millrace.</description>

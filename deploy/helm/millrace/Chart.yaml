@@ -2,5 +2,5 @@ apiVersion: v2
 name: millrace
 description: A distributed message log that speaks the Kafka protocol
 type: application
-version: 2.0.0-SNAPSHOT
-appVersion: "2.0.0-SNAPSHOT"
+version: 2.0.0
+appVersion: "2.0.0"
