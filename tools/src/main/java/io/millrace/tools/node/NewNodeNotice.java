@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to tell the user of a new node, who may expect data that is somewhere else: that of another
- * node, of the quickstart, or on a volume that is not mounted.
+ * Tells the user that a node starts without data. They may have expected some, for example if a
+ * volume is not mounted or the topics are in the quickstart's directory.
  */
 final class NewNodeNotice {
   private NewNodeNotice() {}
