@@ -45,8 +45,9 @@ async function startPlatformatic() {
   const consumer = new Consumer({ ...login, groupId: topic });
   const stream = await consumer.consume({ topics: [topic], mode: "committed", fallbackMode: "earliest" });
   stream.on("data", (message) => console.log(`read ${message.value}`));
-  const producer = new Producer({ ...login, acks: -1 });
-  return (number) => producer.send({ messages: [{ topic, value: Buffer.from(number) }] });
+  const producer = new Producer(login);
+  // The client ignores "acks" in its constructor, and then waits only for the leader.
+  return (number) => producer.send({ acks: -1, messages: [{ topic, value: Buffer.from(number) }] });
 }
 
 const send = await (client === "kafkajs" ? startKafkaJs : startPlatformatic)();

@@ -1,8 +1,10 @@
 package io.millrace.bench.growth;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -21,8 +23,15 @@ final class MetadataLoad implements Load {
   private static final int CHANGES = 100;
   private static final int TOPICS = 10;
 
+  /**
+   * A deleted topic keeps its files for a while. Without a fixed pace, their number would follow
+   * the speed of the machine, which can look like a leak or hide one.
+   */
+  private static final long TOPICS_INTERVAL_NANOS = Duration.ofSeconds(3).toNanos();
+
   private final Admin admin;
   private final ConfigResource changed;
+  private long topicsDueNanos = System.nanoTime();
   private int topics;
   private int settled;
 
@@ -41,6 +50,14 @@ final class MetadataLoad implements Load {
       admin.incrementalAlterConfigs(Map.of(changed, List.of(change))).all().get();
       receipts.acknowledge(number);
     }
+    long late = System.nanoTime() - topicsDueNanos;
+    if (late >= 0) {
+      topicsDueNanos += Math.max(TOPICS_INTERVAL_NANOS, late); // no burst after a stall
+      replaceTopics();
+    }
+  }
+
+  private void replaceTopics() throws InterruptedException, ExecutionException {
     var old = admin.listTopics().names().get().stream().filter(name -> name.startsWith(PREFIX));
     admin.deleteTopics(old.toList()).all().get();
     topics += TOPICS;
